@@ -66,6 +66,7 @@ const readWhileUpdating = (path: string) =>
     steps: { db },
     setup: () => db.query('UPDATE products SET price = 10'),
     clients: [() => fetch(`${origin}${path}`), () => fetch(`${origin}${path}/12`, { method: 'PUT' })],
+    sharesMemory: false,
     schedules: 100,
   });
 

@@ -30,8 +30,8 @@ export interface Exploration {
   readonly runs: number;
   /**
    * Whether the search covered every interleaving (or, with the `schedule` option, that one schedule). It is `false` if
-   * the budget ran out, or if the callers used something that `explore` doesn't control, such as a database that is not
-   * in `steps`.
+   * the budget ran out, or if the callers used something that `explore` doesn't control, such as a socket of an unknown
+   * driver.
    */
   readonly isComplete: boolean;
   /**
@@ -39,6 +39,10 @@ export interface Exploration {
    */
   readonly summary: string;
 }
+
+/** Commands that the user adds to a client, as with `defineCommand`. */
+// biome-ignore lint/suspicious/noExplicitAny: only the user knows their types.
+type CustomCommands = Record<string, any>;
 
 type Without<Name extends string> = { readonly [Key in Name]?: undefined };
 
@@ -65,11 +69,11 @@ type Without<Name extends string> = { readonly [Key in Name]?: undefined };
  * ```
  */
 export function explore(
-  options: ExploreOptions<Redis> & Without<'load'> & { readonly client?: 'ioredis' },
+  options: ExploreOptions<Redis & CustomCommands> & Without<'load'> & { readonly client?: 'ioredis' },
 ): Promise<Exploration>;
 /** Finds race conditions, and passes a node-redis client to each caller. */
 export function explore(
-  options: ExploreOptions<RedisClientType> & Without<'load'> & { readonly client: 'redis' },
+  options: ExploreOptions<RedisClientType & CustomCommands> & Without<'load'> & { readonly client: 'redis' },
 ): Promise<Exploration>;
 /** Finds race conditions, and passes each caller a client that your `client` function creates. */
 export function explore<Client>(
@@ -131,15 +135,18 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
         return { ...counts, isComplete: true, summary: `the order ${schedule}` };
       throw createRaceFound(result, { options, runner, stack, mapper, tried });
     }
-    const gaps = findGaps(runner, result, explorer.skippedWork);
-    if (gaps.length === 0) return { ...counts, isComplete: true, summary: 'all orders' };
-    const summary = gaps.join('. Also, ');
+    const { gaps, doubts } = findGaps(runner, result, explorer.skippedWork);
+    const isComplete = gaps.length === 0;
     // Log a warning, because test runners show it under the test's name. The return value of a passing test is easy to
     // miss.
-    console.warn(
-      `explore() at ${findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test'} found no race, but the search is incomplete: ${summary}.`,
-    );
-    return { ...counts, isComplete: false, summary };
+    if (!isComplete || doubts.length > 0) {
+      const place = findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test';
+      const remarks = [...gaps, ...doubts].join('. Also, ');
+      console.warn(
+        `explore() at ${place} found no race, but ${isComplete ? '' : 'the search is incomplete: '}${remarks}.`,
+      );
+    }
+    return { ...counts, isComplete, summary: isComplete ? 'all orders' : gaps.join('. Also, ') };
   } finally {
     await sandbox.close();
   }

@@ -106,7 +106,15 @@ export interface ExploreOptions<Client = Untyped> {
    */
   readonly sharesClient?: boolean;
   /**
-   * The faults to inject. Each schedule gets at most one, not counting `'split pipeline'`.
+   * Whether the callers may share variables, such as an in-memory cache. `explore` can't see variables, so a complete
+   * search must then try every order of the callers' code. Set this to `false` if they only share Redis, databases and
+   * `steps`: a complete search then needs far fewer schedules.
+   *
+   * @defaultValue `true`, or `false` with `load`
+   */
+  readonly sharesMemory?: boolean;
+  /**
+   * The faults to inject. Each schedule gets at most one.
    *
    * @defaultValue `[]`
    */
@@ -149,6 +157,7 @@ const NAMES = optionNames<ExploreOptions>({
   load: true,
   client: true,
   sharesClient: true,
+  sharesMemory: true,
   faults: true,
   schedule: true,
   order: true,
@@ -189,6 +198,8 @@ export function checkExploreOptions(options: ExploreOptions): void {
   for (const name of ['setup', 'finally', 'always', 'refused'] as const)
     if (options[name] !== undefined && !isFunction(options[name]))
       throw new TypeError(`${name} must be a function`);
+  if (options.sharesMemory !== undefined && typeof options.sharesMemory !== 'boolean')
+    throw new TypeError('sharesMemory must be true or false');
   if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
     throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))

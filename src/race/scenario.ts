@@ -52,6 +52,7 @@ export function createScenario(
       ...background.map((code) => toCaller(code, 'background')),
     ],
     twins: clients.map((code) => clients.indexOf(code)),
+    sharesMemory: options.sharesMemory ?? loader === undefined,
     faults: options.faults ?? [],
     isOneProcess: options.sharesClient === true,
     refused,

@@ -96,9 +96,7 @@ it.each<[entry: string, clients: readonly string[], program: string, expected: s
     const check = async (name) => { ${program} };
     for (const name of ${JSON.stringify(clients)}) console.log(name, await check(name));
     process.exit();`);
-  expect(output.trim().split('\n')).toEqual(
-    clients.map((name) => `${name} ${name === BUNDLED ? 'passed' : expected}`),
-  );
+  expect(output.trim().split('\n')).toEqual(clients.map((name) => `${name} ${expected}`));
   expect(real.call('KEYS', '*')).toEqual(['customer']);
   expect(real.call('INFO', 'commandstats')).not.toMatch(/cmdstat_(get|incr|flushall):/);
 });

@@ -94,7 +94,7 @@ describe('bad input', () => {
     const misspelt = (redis: Redis) => (redis as unknown as { gett(key: string): unknown }).gett('seats');
     const error: Error = await explore({ clients: [misspelt, misspelt], ...rules }).catch((reason) => reason);
     expect(error.message).toBe(
-      'Caller a throws before anything has reached Redis: TypeError: redis.gett is not a function',
+      'Caller a throws before anything has reached Redis or a database: TypeError: redis.gett is not a function',
     );
     expect(error.cause).toBeInstanceOf(TypeError);
   });

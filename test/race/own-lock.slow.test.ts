@@ -44,7 +44,9 @@ it.each<readonly [string, ExploreOptions]>([
     },
   ],
 ])('%s holds in every interleaving', async (_, options) => {
-  expect(await explore({ ...options, seconds: 100 })).toMatchObject({ isComplete: true });
+  expect(await explore({ ...options, sharesMemory: false, seconds: 100 })).toMatchObject({
+    isComplete: true,
+  });
 });
 
 it('permits for more than one do not keep them apart, which is seen', async () => {

@@ -142,7 +142,7 @@ const OTHERS: Readonly<Record<string, ExploreOptions>> = {
 };
 
 it.each(Object.entries(OTHERS))('%s raises no false alarm', async (_, options) => {
-  expect(await explore(options)).toMatchObject({ isComplete: true });
+  expect(await explore({ ...options, sharesMemory: false })).toMatchObject({ isComplete: true });
 });
 
 it.each(Object.entries(LOCKS))('%s raises no false alarm', async (_, caller) => {

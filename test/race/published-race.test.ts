@@ -17,7 +17,7 @@ describe.each(Object.entries(PUBLISHED_RACES))(
       ...(needsRule ? [] : [['without an invariant', {}] as const]),
       ['with an invariant', { finally: holds }] as const,
     ])('is not found in its corrected form %s', async (__, rule) => {
-      const { isComplete } = await explore({ ...others, ...rule, clients: corrected });
+      const { isComplete } = await explore({ sharesMemory: false, ...others, ...rule, clients: corrected });
       expect(isComplete).toBe(true);
     });
   },

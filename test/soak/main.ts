@@ -28,6 +28,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
       '../persistence/lock/takeover/main.ts',
       'two engines on one directory, paused and killed at every step',
     ],
+    races: ['race-main.ts', 'the race explorer, compared with brute force on generated programs'],
     crash: ['crash-main.ts', 'a server with a log that is killed again and again'],
   },
   lab: {

@@ -24,6 +24,7 @@ const OPTIONS = [
   'steps',
   'client',
   'sharesClient',
+  'sharesMemory',
   'faults',
 ] as const;
 

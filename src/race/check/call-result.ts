@@ -32,12 +32,13 @@ export class CallResult {
     return new CallResult(value, await replaceResponses(value, MAX_DEPTH));
   }
 
-  /** Whether the result looks like a refusal: `null`, `false`, or HTTP 409, 423 or 429. */
+  /** Whether the result looks like a refusal: `null`, `false`, `tryUsing`'s `{ ran: false }`, or HTTP 409, 423 or 429. */
   get looksRefused(): boolean {
-    const { status, statusCode } = Object(this.value) as AnyResponse;
+    const { status, statusCode, ran } = Object(this.value) as AnyResponse & { readonly ran?: unknown };
     return (
       this.value === null ||
       this.value === false ||
+      ran === false ||
       [this.value, status, statusCode].some((each) => REFUSAL_STATUSES.has(each))
     );
   }

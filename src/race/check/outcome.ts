@@ -1,13 +1,14 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
+import { isError } from '../../base/error.ts';
 import { type FinalData, readFinalData } from '../redis/final-data.ts';
 import type { RedisServer } from '../redis/server.ts';
-import { type Actor, callerLetter } from '../runtime/actor.ts';
+import type { Actor } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { CallResult } from './call-result.ts';
 
 export interface Outcome {
   /**
-   * Each caller's result as a string, or `'throws'`. Undefined if the caller hasn't finished, has crashed, or runs in
+   * Each caller's result as a string, or `'throws'`, with the error's name if it is a bug. Undefined if the caller hasn't finished, has crashed, or runs in
    * the background.
    */
   readonly results: readonly (string | undefined)[];
@@ -23,7 +24,6 @@ export interface Outcome {
   readonly sent: () => readonly (readonly [caller: number, text: string])[];
 }
 
-/** @throws Error for a result that can't be compared */
 export function captureOutcome(
   { actors, events }: Execution,
   server: RedisServer,
@@ -32,8 +32,9 @@ export function captureOutcome(
   const steps = events.filter((event) => event.kind === 'step');
   return {
     results: actors.map(resultText),
-    refusals: actors.map(({ ending }) => {
-      if (ending?.kind !== 'returned') return ending !== undefined;
+    refusals: actors.map((actor) => {
+      const { ending } = actor;
+      if (ending?.kind !== 'returned') return ending !== undefined && findBug(actor) === undefined;
       const result = ending.value as CallResult;
       return result.looksRefused || Boolean(refused?.(result.value));
     }),
@@ -47,13 +48,20 @@ export function captureOutcome(
   };
 }
 
-function resultText({ ending, hasCrashed, role, index }: Actor): string | undefined {
+/** Errors that JavaScript throws when code meets a value that it didn't expect. No code refuses a call with them. */
+const BUGS: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'SyntaxError']);
+
+function findBug({ ending }: Actor): string | undefined {
+  if (ending?.kind !== 'threw' || !isError(ending.error)) return undefined;
+  const { name, message } = ending.error;
+  // `fetch` reports network errors, such as an injected lost reply, as a TypeError.
+  return BUGS.has(name) && message !== 'fetch failed' ? name : undefined;
+}
+
+function resultText(actor: Actor): string | undefined {
+  const { ending, hasCrashed, role } = actor;
   if (ending === undefined || hasCrashed || role === 'background') return undefined;
-  if (ending.kind === 'threw') return 'throws';
-  const { text, opaquePart } = ending.value as CallResult;
-  if (opaquePart === undefined) return text;
-  throw new Error(
-    `Caller ${callerLetter(index)} returns ${opaquePart}, which can't be compared between schedules, so a race could go unnoticed. ` +
-      'Return plain data such as a status or an ID, or check the results yourself in `finally`.',
-  );
+  return ending.kind === 'threw'
+    ? `throws ${findBug(actor) ?? ''}`.trim()
+    : (ending.value as CallResult).text;
 }

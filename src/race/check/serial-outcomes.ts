@@ -38,7 +38,7 @@ export class SerialOutcomes {
   /** Whether the caller throws, or gets an HTTP server error, in every serial execution. */
   alwaysFails(caller: number): boolean {
     const results = this.#outcomes.flatMap((outcome) => outcome.results[caller] ?? []);
-    return results.length > 0 && results.every((result) => /^(throws$|HTTP 5)/.test(result));
+    return results.length > 0 && results.every((result) => /^(throws|HTTP 5)/.test(result));
   }
 
   explains(actual: Outcome): boolean {

@@ -62,6 +62,8 @@ export class Connection implements ClientConnection {
   #isSuspended = false;
   #isInTransaction = false;
   #queue: Queued[] = [];
+  /** Replies and messages that the client hasn't received yet. A late one holds up those behind it. */
+  #outbox: { readonly data: Buffer; readonly context: Context; isDue: boolean }[] = [];
 
   constructor(host: ConnectionHost, events: SocketEvents) {
     this.#host = host;
@@ -144,7 +146,8 @@ export class Connection implements ClientConnection {
     if (/^[ps]?subscribe$/.test(commandName(request.argv[0]))) context.actor.isSubscribed = true;
     const isLost = step?.fault === 'lost reply';
     channel.run(request, step ?? context.step, (reply) => {
-      if (!isLost) this.#send(reply, channel, context);
+      // The replies inside a transaction belong to the same step, so only the last one can be late.
+      if (!isLost) this.#send(reply, channel, context, step?.continuation === undefined ? step : undefined);
     });
     if (isLost && channel.session.transaction === undefined) this.#break(context);
   }
@@ -153,16 +156,27 @@ export class Connection implements ClientConnection {
    * Delivers a reply in the next tick. Clients don't expect one before `write` returns, and the engine may be in the
    * middle of a command.
    */
-  #send(reply: Reply, { session }: Channel, context: Context): void {
+  #send(reply: Reply, { session }: Channel, context: Context, step: Step | undefined): void {
     this.#writer.write(reply, session.resp);
     const data = Buffer.from(this.#writer.view());
     this.#writer.reset();
-    context.actor.activity++;
-    nextTick(() => {
-      if (this.#isSuspended || context.actor.hasCrashed) return;
+    const entry = { data, context, isDue: false };
+    this.#outbox.push(entry);
+    this.#host.stage.replies.deliver(step, () => {
+      entry.isDue = true;
+      context.actor.activity++;
+      nextTick(() => this.#flush());
+    });
+  }
+
+  #flush(): void {
+    for (let entry = this.#outbox[0]; entry?.isDue; entry = this.#outbox[0]) {
+      const { data, context } = entry;
+      this.#outbox.shift();
+      if (this.#isSuspended || context.actor.hasCrashed) continue;
       this.#host.stage.run(context, () => this.#events.received(data));
       this.#runUnscheduled();
-    });
+    }
   }
 
   #break(context: Context): void {
@@ -181,6 +195,7 @@ export class Connection implements ClientConnection {
   suspend(): void {
     this.close();
     this.#isSuspended = true;
+    this.#outbox = [];
   }
 
   #resume(): void {

@@ -13,7 +13,7 @@ import { hookSockets } from '../../intercept/socket-hook.ts';
 import type { Network } from '../../simulation/network.ts';
 import { virtualDns } from '../../simulation/virtual-net.ts';
 import { type SocketSite, VirtualSocket } from '../../simulation/virtual-socket.ts';
-import type { Actor, CallStack, Operation, Step } from '../runtime/actor.ts';
+import type { Access, Actor, CallStack, Operation, Step } from '../runtime/actor.ts';
 import type { Stage } from '../runtime/stage.ts';
 import { Channel } from './channel.ts';
 import { Connection } from './connection.ts';
@@ -112,12 +112,14 @@ export class RedisHost implements ExclusiveRouter {
     const at = this.#stacks.findIndex((each) => each.actor === actor && each.name === name);
     const { isTracing } = this.stage;
     const isRead = () => ((this.server.find(argv)?.mask ?? 0) & FLAGS.readonly) !== 0;
+    let access: Access | undefined;
     return {
+      kind: 'command',
       lane: own.lane,
       isReady: own.isReady,
       run: own.run,
       name,
-      batch: this.stage.batch,
+      access: () => (this.isPooled(own.lane) ? undefined : (access ??= this.server.predictAccess(argv))),
       stack: at < 0 ? this.stage.captureStack() : this.#stacks.splice(at, 1)[0]?.stack,
       allows: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
       describe: () => this.text.show(argv, isTracing),

@@ -13,7 +13,7 @@ import { namesOf } from '../../server/command-names.ts';
 import { commandsOfServer } from '../../testing/client-commands.ts';
 import { clusterCommand } from '../../testing/cluster.ts';
 import type { NameTable } from '../../wire/name-table.ts';
-import { Footprint } from '../runtime/actor.ts';
+import { type Access, Footprint } from '../runtime/actor.ts';
 import type { Stage } from '../runtime/stage.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
@@ -90,6 +90,17 @@ export class RedisServer {
 
   find(argv: Argv): Command | undefined {
     return this.engine.core.commands.find(argv[0] as ByteString);
+  }
+
+  /** Returns the most that a command can touch. */
+  predictAccess(argv: Argv): Access {
+    const command = this.find(argv);
+    if (command === undefined) return { store: 'redis' };
+    // Other callers' steps cause the replies to these commands, at any time.
+    if (command.mask & FLAGS.blocking || /^[ps]?subscribe$/.test(command.name)) return { store: 'memory' };
+    const keys = keyPositions(command.keys ?? [], argv)?.map((at) => argv[at] as ByteString) ?? [];
+    if (keys.length === 0 || hasUndeclaredKeys(command)) return { store: 'redis' };
+    return { store: 'redis', keys, isRead: (command.mask & FLAGS.readonly) !== 0 };
   }
 
   /** Runs a command and adds its keys to `footprint`. Returns undefined if the command blocks. */
@@ -180,6 +191,11 @@ function engineWorld(stage: Stage): World {
   };
 }
 
+/** Scripts can use any key, and so can the patterns of `SORT … BY` and `SORT … GET`. */
+function hasUndeclaredKeys({ group, name }: Command): boolean {
+  return group === 'scripting' || name === 'sort' || name === 'sort_ro';
+}
+
 function noteKeys(
   footprint: Footprint,
   db: number,
@@ -200,7 +216,8 @@ function noteKeys(
       count++;
     }
   }
-  if (count > 0 || (command.mask & (FLAGS.write | FLAGS.readonly)) === 0) return;
+  if ((count > 0 && !hasUndeclaredKeys(command)) || (command.mask & (FLAGS.write | FLAGS.readonly)) === 0)
+    return;
   footprint.isGlobal = true;
   footprint[command.mask & FLAGS.write ? 'intents' : 'reads'].add(ALL_KEYS);
 }

@@ -7,6 +7,7 @@
  */
 
 import { type ByteString, fromBuffer, fromText } from '../../base/bytes.ts';
+import { oncePerProcess } from '../../intercept/base/realm.ts';
 import type { ClientControl, CommandRouter, OutgoingCommand } from '../../intercept/base/router.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
@@ -23,6 +24,9 @@ interface Usage {
 
 /** The key of a global property that exists while `tidelock/register` is active (see testing/servers.ts). */
 const SERVERS = Symbol.for('tidelock.servers');
+
+/** Clients whose latest connection was to an exploration's server. They look connected, but have no server of their own. */
+const serverless = oncePerProcess('race clients', () => new WeakSet<object>());
 
 export class SharedClients implements CommandRouter {
   readonly host: RedisHost;
@@ -53,7 +57,9 @@ export class SharedClients implements CommandRouter {
 
   noteConnect(client: object): void {
     const { origin: owner, clock } = this.host.stage;
-    if (!this.#usages.has(client)) this.#usages.set(client, { owner, clock });
+    if (this.#usages.has(client)) return;
+    this.#usages.set(client, { owner, clock });
+    serverless.add(client);
   }
 
   /**
@@ -66,7 +72,7 @@ export class SharedClients implements CommandRouter {
     const usage = this.#usages.get(client);
     if (usage === undefined) {
       this.#usages.set(client, { owner: undefined, clock: stage.clock });
-      this.#borrowed.set(client, { control, hadServer: control.isReady() });
+      this.#borrowed.set(client, { control, hadServer: control.isReady() && !serverless.has(client) });
       stage.runUnscheduled(() => control.redial());
       stage.hasLearned = true;
       return true;
@@ -118,7 +124,10 @@ export class SharedClients implements CommandRouter {
       if (hadServer || SERVERS in globalThis) reconnecting.push(control);
       else control.rest?.();
     }
-    for (const control of reconnecting) control.redial();
+    for (const control of reconnecting) {
+      serverless.delete(control.client);
+      control.redial();
+    }
     return reconnecting;
   }
 }

@@ -46,7 +46,7 @@ function createSender(host: RedisHost): Send {
       const run = (argv: Argv, step: Step | undefined) => {
         isLost ||= step?.fault === 'lost reply';
         channel.run({ argv, command: server.find(argv) }, step, (reply) => {
-          if (replies.push(reply) === commands.length) finish();
+          if (replies.push(reply) === commands.length) stage.replies.deliver(step, finish);
         });
       };
       const actor = stage.scheduled;

@@ -1,58 +1,83 @@
 /** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
 import { callerLetter } from '../runtime/actor.ts';
-import type { Coverage } from '../search/explorer.ts';
+import type { Coverage, MemoryGap } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
 
 const MAX_NAMES_SHOWN = 5;
 
-/**
- * Returns a message for each reason why the search was incomplete.
- * @throws Error if the test checked nothing, so that it couldn't have found a race
- */
-export function findGaps(
-  runner: Runner,
-  coverage: Coverage,
-  skippedWork: string | undefined,
-): readonly string[] {
+export interface Gaps {
+  /** The reasons why the search was incomplete. */
+  readonly gaps: readonly string[];
+  /** Signs that a complete search may not have tested what the user meant it to. */
+  readonly doubts: readonly string[];
+}
+
+/** @throws Error if the test checked nothing, so that it couldn't have found a race */
+export function findGaps(runner: Runner, coverage: Coverage, skippedWork: string | undefined): Gaps {
   const { io, host } = runner.sandbox;
+  const opaque = [...runner.opaqueResults].map(([caller, part]) => ({
+    isFunction: part === 'a function',
+    text: `caller ${callerLetter(caller)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
+  }));
   const blindSpots = [
     io.uncontrolled.size > 0 &&
-      `the callers talked to ${shortList([...io.uncontrolled])}, which the explorer doesn't control. Add that client to \`steps\`, or mock it`,
+      `the callers talked to ${shortList([...io.uncontrolled])}, which the explorer doesn't control. Mock that service, or add the object whose async methods send the requests to \`steps\``,
     host.hasFixedOrder &&
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
     skippedWork,
+    ...opaque.map(({ isFunction, text }) => !isFunction && text),
   ].filter((each) => typeof each === 'string');
-  const reason = whyNothingWasChecked(runner, coverage);
+  const unshared = describeUnsharedData(runner);
+  const reason = whyNothingWasChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
   if (reason !== undefined)
     throw new Error(
       [`Nothing was checked: ${reason}.`, ...blindSpots.map((each) => `Note that ${each}.`)].join('\n'),
     );
-  return coverage.bound === Number.POSITIVE_INFINITY
-    ? blindSpots
-    : [describeBudgetGap(runner, coverage), ...blindSpots];
+  const budgetGap =
+    coverage.bound === Number.POSITIVE_INFINITY
+      ? coverage.memoryGap && describeMemoryGap(coverage.memoryGap)
+      : describeBudgetGap(runner, coverage);
+  return {
+    gaps: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
+    doubts: [unshared, ...opaque.map(({ isFunction, text }) => isFunction && text)].filter(
+      (each) => typeof each === 'string',
+    ),
+  };
 }
 
-function whyNothingWasChecked(
-  { contention, scenario, budget }: Runner,
-  coverage: Coverage,
-): string | undefined {
+function whyNothingWasChecked({ contention, budget }: Runner, coverage: Coverage): string | undefined {
   if (contention.isEmpty)
     return (
-      'no caller sent a Redis command or called a method in `steps`. ' +
+      'no caller sent a Redis command, ran a query or called a method in `steps`. ' +
       'If your application skips Redis while its client is disconnected, load `tidelock/register` before it'
     );
+  if (coverage.interleavings > 0 || coverage.bound === Number.POSITIVE_INFINITY) return undefined;
+  return `the budget ran out after ${budget.used} serial schedules, before any interleaving. Raise \`seconds\` or \`schedules\`, or use fewer callers`;
+}
+
+function describeUnsharedData({ contention, scenario }: Runner): string | undefined {
   // Callers usually have to share data for a test to find anything. Injected faults and `always` assertions are the
   // exception, because they can reveal a bug in a single caller.
   const needsSharing =
     scenario.callers.length > 1 && scenario.faults.length === 0 && scenario.always === undefined;
-  if (needsSharing && contention.contested.length === 0) {
-    const uses = scenario.callers
-      .slice(0, MAX_NAMES_SHOWN)
-      .map((_, at) => `caller ${callerLetter(at)} uses ${shortList(contention.usedBy(at)) || 'nothing'}`);
-    return `no caller writes anything that another one uses, so they can't race (${uses.join('; ')}). Let them work on the same data, and add any database or mock that they share to \`steps\``;
-  }
-  if (coverage.interleavings > 0 || coverage.bound === Number.POSITIVE_INFINITY) return undefined;
-  return `the budget ran out after ${budget.used} serial schedules, before any interleaving. Raise \`seconds\` or \`schedules\`, or use fewer callers`;
+  if (!needsSharing || contention.contested.length > 0) return undefined;
+  const uses = scenario.callers
+    .slice(0, MAX_NAMES_SHOWN)
+    .map((_, at) => `caller ${callerLetter(at)} uses ${shortList(contention.usedBy(at)) || 'nothing'}`);
+  return `no caller writes anything that another one uses (${uses.join('; ')}). Let them work on the same data, and add any mock that they share to \`steps\``;
+}
+
+function describeMemoryGap({ bound, estimate }: MemoryGap): string {
+  const covered =
+    bound > 0 ? `only up to ${bound} preemption${bound === 1 ? '' : 's'} for each pair of callers` : 'not';
+  const size =
+    estimate === undefined
+      ? ''
+      : `, which needs an estimated ${Number(estimate.toPrecision(1)).toLocaleString('en-US')} schedules or more`;
+  return (
+    `races on Redis, databases and \`steps\` were fully checked, but races on shared variables ${covered}. ` +
+    `If the callers share no variables, set \`sharesMemory: false\`. Otherwise raise \`seconds\` or \`schedules\` for a complete search${size}`
+  );
 }
 
 function describeBudgetGap(

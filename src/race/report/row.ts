@@ -45,7 +45,7 @@ export function buildTable(
       return { column: callers.indexOf(event.caller), text: 'crashes', location: '' };
     const reply =
       event.reply && `${event.wasBlocked ? 'blocks, then ' : ''}${excerpt(event.reply(), replies)}`;
-    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}`;
+    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isLate ? ', but the reply is late' : ''}`;
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
   const endingTexts = endings.map((ending) =>

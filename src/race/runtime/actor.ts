@@ -15,20 +15,32 @@ export interface CallStack {
   readonly previous: CallStack | undefined;
 }
 
-/** A Redis command, or a call to one of the methods in the `steps` option, that has been issued but has not run yet. */
+/** The state that an operation may touch, as far as that is known before it runs. */
+export interface Access {
+  /** An operation on `memory` may affect, or be affected by, any code of any caller. */
+  readonly store: 'redis' | 'database' | 'memory';
+  /** Undefined if the operation may use any key. */
+  readonly keys?: readonly string[];
+  readonly isRead?: boolean;
+}
+
+/**
+ * Something that waits for the scheduler: a Redis command, a query or a call to `steps` that hasn't run yet, or a late
+ * reply that hasn't been delivered yet.
+ */
 export interface Operation {
+  readonly kind: 'command' | 'call' | 'reply';
   /**
    * The connection or object that the operation is queued on. An actor's operations on the same lane run in the order
-   * in which they were issued.
+   * in which they were issued, unless they are unordered.
    */
   readonly lane: object;
+  /** Whether the lane may serve several operations at once, as a pool does. */
+  readonly isUnordered?: boolean;
   /** The Redis command in lower case, or the name of the method, such as `db.query`. */
   readonly name: string;
-  /**
-   * The number of the batch that a Redis command belongs to. Commands that were issued together, as in a pipeline,
-   * share a batch.
-   */
-  readonly batch?: number;
+  /** Undefined if the operation's reply can't be late. */
+  access(): Access | undefined;
   /** The call stack. It is recorded only when a failing schedule is rerun for the report. */
   readonly stack: CallStack | undefined;
   /** Returns false while the operation's connection is blocked or reconnecting. */
@@ -75,6 +87,8 @@ export class Step {
   /** Which of the actor's ready operations this step runs, as an index into `actor.ready`. */
   readonly choice: number;
   readonly fault: OperationFault | undefined;
+  /** Whether the reply is held back, to be delivered by a later step. */
+  isLate = false;
   operations: readonly Operation[] = [];
   /** Describes the reply. Undefined while the step is in progress. */
   reply: (() => string) | undefined;
@@ -153,12 +167,17 @@ export class Actor {
     this.pending = this.pending.filter((each) => !operations.includes(each));
   }
 
-  /** The operations that can run now: the oldest pending one on each connection or object, unless it is blocked. */
+  /**
+   * The operations that can run now: the oldest pending one on each lane, followed by the other unordered ones. Replay
+   * codes contain indexes into this list.
+   */
   get ready(): readonly Operation[] {
     if (this.hasCrashed) return [];
-    return this.pending.filter(
-      (each, at) => this.pending.findIndex(({ lane }) => lane === each.lane) === at && each.isReady(),
+    const oldest = this.pending.filter(
+      (each, at) => this.pending.findIndex(({ lane }) => lane === each.lane) === at,
     );
+    const others = this.pending.filter((each) => each.isUnordered && !oldest.includes(each));
+    return [...oldest, ...others].filter((each) => each.isReady());
   }
 
   /** Whether the actor has crashed, or has returned and has no operations left to run. */

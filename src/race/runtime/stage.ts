@@ -6,6 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
 import { Actor, type CallStack, type Step } from './actor.ts';
 import { VirtualClock } from './clock.ts';
+import { LateReplies } from './late-replies.ts';
 
 /** How many stack frames to record. This is enough to reach the application's code from inside a client library. */
 const MAX_STACK_FRAMES = 60;
@@ -35,8 +36,7 @@ export class Stage {
    */
   hasLearned = false;
   hasDrawnRandom = false;
-  /** Counts turns of the event loop. Commands that are issued in one turn form a batch. */
-  batch = 0;
+  readonly replies = new LateReplies();
   /** Counts all observable events. */
   activity = 0;
   readonly #storage = new AsyncLocalStorage<Context>();
@@ -107,12 +107,7 @@ export class Stage {
 
   /** Waits for one turn of the event loop. */
   turn(): Promise<void> {
-    return new Promise((resolve) =>
-      nextTurn(() => {
-        this.batch++;
-        resolve();
-      }),
-    );
+    return new Promise((resolve) => nextTurn(() => resolve()));
   }
 
   /** Waits for a real millisecond, or until something happens. */

@@ -6,6 +6,7 @@ import { MAX_BATCHING_MS } from '../runtime/quiescence.ts';
 import { STEPS_RESOURCE } from '../step/held-call.ts';
 import { type Fault, isFault, type Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
+import { type Memory, StepChoices, type StepMove } from './step-choices.ts';
 
 /** A schedule with more moves than this is assumed to be infinite. */
 export const MAX_MOVES = 3_000;
@@ -47,6 +48,8 @@ export class Execution {
   readonly events: TraceEvent[] = [];
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
+  readonly #memory: Memory;
+  readonly #choices: StepChoices;
   #hasFault = false;
   /** How many times in a row the callers have polled: sent commands that changed nothing, and then slept. */
   #idlePolls = 0;
@@ -57,10 +60,12 @@ export class Execution {
   #spinning: Actor | undefined;
   #clientRanAtMs: number;
 
-  constructor(sandbox: Sandbox, options: ExecutionOptions) {
+  constructor(sandbox: Sandbox, options: ExecutionOptions, memory: Memory) {
+    this.#memory = memory;
     this.#sandbox = sandbox;
     this.#options = options;
     this.actors = options.callers.map(({ role }, index) => new Actor(index, role));
+    this.#choices = new StepChoices(this.actors, sandbox.stage.replies, memory);
     this.#writesAtLastWait = this.#writes;
     this.#clientRanAtMs = this.nowMs;
   }
@@ -85,33 +90,25 @@ export class Execution {
   }
 
   /**
-   * The caller that must run next, because it has just started or is in the middle of a pipeline. Undefined if any
-   * caller may run.
+   * The caller that must run next, because it has just started. Unless the callers share memory, it doesn't matter when
+   * a caller runs the code before its first operation.
    */
-  get pinned(): { readonly caller: number; readonly choice: number | undefined } | undefined {
+  get pinned(): number | undefined {
     const move = this.moves.at(-1);
-    if (move?.kind === 'start')
-      return this.#actor(move.caller).ready.length > 0
-        ? { caller: move.caller, choice: undefined }
-        : undefined;
-    const step = this.events.at(-1);
-    if (step?.kind !== 'step' || this.#options.faults.includes('split pipeline')) return undefined;
-    const { lane, batch } = step.operations.at(-1) as Operation;
-    const choice = step.actor.ready.findIndex((each) => each.lane === lane && each.batch === batch);
-    return batch === undefined || choice < 0 ? undefined : { caller: step.actor.index, choice };
+    if (move?.kind !== 'start' || this.#memory === 'shared') return undefined;
+    return this.#actor(move.caller).ready.length > 0 ? move.caller : undefined;
   }
 
   /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
     const { pinned } = this;
-    if (pinned !== undefined) {
-      const steps = this.#stepsOf(this.#actor(pinned.caller));
-      return steps.filter((move) => move.kind === 'step' && move.choice === (pinned.choice ?? move.choice));
-    }
+    if (pinned !== undefined) return this.#stepsOf(this.#actor(pinned));
     const starts = this.actors
       .filter(({ hasStarted, hasCrashed, index }) => !hasStarted && !hasCrashed && startable(index))
       .map(({ index }): Move => ({ kind: 'start', caller: index }));
     const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
+    const series = this.#choices.continueSeries(steps);
+    if (series.length > 0) return series;
     const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
     // While a caller is polling, don't offer to start another caller, because starting it has the same result in every
     // iteration of the polling loop.
@@ -121,14 +118,16 @@ export class Execution {
     return moves.length === 0 ? moves : [...moves, ...this.#otherFaults()];
   }
 
-  #stepsOf({ ready, index: caller }: Actor): readonly Move[] {
+  #stepsOf(actor: Actor): readonly StepMove[] {
     const faults = (['lost reply', 'lag'] as const).filter((fault) => this.#allows(fault));
-    return ready.flatMap((operation, choice): Move[] => [
-      { kind: 'step', caller, choice },
-      ...faults
-        .filter((fault) => operation.allows(fault))
-        .map((fault) => ({ kind: 'step' as const, caller, choice, fault })),
-    ]);
+    return this.#choices
+      .of(actor)
+      .flatMap((move) => [
+        move,
+        ...faults
+          .filter((fault) => !move.isLate && actor.ready[move.choice]?.allows(fault))
+          .map((fault) => ({ ...move, fault })),
+      ]);
   }
 
   /** Whether this fault can still be injected. A schedule has at most one. */
@@ -137,7 +136,8 @@ export class Execution {
   }
 
   #otherFaults(): readonly Move[] {
-    const crashes = this.#allows('crash') ? this.running : [];
+    // A late reply makes no difference to a caller that crashes.
+    const crashes = this.#allows('crash') && this.#sandbox.stage.replies.isEmpty ? this.running : [];
     const expiries = this.#allows('expiry') ? this.#sandbox.host.server.expiring : [];
     return [
       ...crashes.map(({ index }): Move => ({ kind: 'crash', caller: index })),
@@ -168,6 +168,7 @@ export class Execution {
     const before = this.actors.map(({ activity }) => activity);
     const writes = this.#writes;
     this.moves.push(move);
+    this.#choices.observe(move);
     this.#hasFault ||= isFault(move);
     const footprint = await this.#dispatch(move);
     await this.#awaitBlockedCallers();
@@ -182,7 +183,7 @@ export class Execution {
   }
 
   async #dispatch(move: Move): Promise<Footprint> {
-    if (move.kind === 'step') return this.#step(new Step(this.#actor(move.caller), move.choice, move.fault));
+    if (move.kind === 'step') return this.#step(move);
     const footprint = new Footprint();
     if (move.kind === 'start') {
       await this.#start(this.#actor(move.caller));
@@ -205,15 +206,19 @@ export class Execution {
     await this.#settle();
   }
 
-  async #step(step: Step): Promise<Footprint> {
-    const { actor } = step;
+  async #step({ caller, choice, fault, isLate = false }: StepMove): Promise<Footprint> {
+    const actor = this.#actor(caller);
+    const step = new Step(actor, choice, fault);
     const { stage } = this.#sandbox;
     this.events.push(step);
     this.#hasSteppedSinceWait = true;
-    let next = actor.ready[step.choice];
+    let next = actor.ready[choice];
+    step.isLate = isLate || (next !== undefined && stage.replies.isBehind(next));
     for (let parts = 0; next !== undefined && parts < MAX_MOVES; parts++) {
       const { lane } = next;
-      const group = this.#atomicGroup(actor.pending.filter((each) => each.lane === lane));
+      const group = next.isUnordered
+        ? [next]
+        : this.#atomicGroup(actor.pending.filter((each) => each.lane === lane));
       // After NOSCRIPT, a client may send SCRIPT LOAD. Later schedules find the script cached and skip that command, so
       // restart the search.
       if (step.continuation === 'script' && next.name === 'script') stage.hasLearned = true;
@@ -307,7 +312,11 @@ export class Execution {
    * pool connections, row locks and mutexes. Background callers are just stopped.
    */
   async cleanUp(): Promise<void> {
-    const { host, io } = this.#sandbox;
+    const { host, io, stage, quiescence } = this.#sandbox;
+    if (!stage.replies.isEmpty) {
+      stage.replies.flush();
+      await quiescence.settle([]);
+    }
     const unfinished = this.actors.filter(
       (actor) => actor.role === 'client' && actor.hasStarted && (actor.hasCrashed || !actor.isFinished),
     );

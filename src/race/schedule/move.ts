@@ -9,7 +9,7 @@ import type { OperationFault } from '../runtime/actor.ts';
  * - `'expiry'`: a key with a TTL expires early.
  * - `'lost reply'`: a command runs, but the connection breaks before its reply arrives.
  * - `'lag'`: a replica that is missing the last write answers a read.
- * - `'split pipeline'`: another caller runs between commands that were sent together.
+ * - `'split pipeline'`: has no effect, because other callers can always run between the commands of a pipeline.
  */
 export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline';
 
@@ -24,6 +24,8 @@ export type Move =
       readonly caller: number;
       readonly choice: number;
       readonly fault?: OperationFault | undefined;
+      /** Whether the reply is held back. Delivering it is another step of the same caller. */
+      readonly isLate?: boolean;
     }
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'crash'; readonly caller: number }
@@ -31,7 +33,8 @@ export type Move =
 
 /** Returns a string key that identifies a move. */
 export function moveId(move: Move): string {
-  if (move.kind === 'step') return `${move.caller}.${move.choice}${move.fault ?? ''}`;
+  if (move.kind === 'step')
+    return `${move.caller}.${move.choice}${move.fault ?? ''}${move.isLate ? ' late' : ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
   return move.kind === 'wait' ? 'wait' : `${move.kind} ${move.caller}`;
 }
@@ -52,10 +55,11 @@ export function runner(move: Move | undefined): number | undefined {
  * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
 export function defaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
-  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined);
+  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined && !move.isLate);
   return (
     steps.find((move) => runner(move) === last) ??
     steps[0] ??
+    moves.find((move) => move.kind === 'step' && move.isLate) ??
     moves.find(({ kind }) => kind === 'wait') ??
     moves.find(({ kind }) => kind === 'start')
   );

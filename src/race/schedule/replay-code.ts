@@ -3,6 +3,7 @@
  * each step.
  *
  * - After a letter, `!` crashes the caller, `?` loses the reply, and `~` reads from a lagging replica.
+ * - After a letter, `^` delays the reply. Delivering it is another step of that caller.
  * - After a letter, a number from 2 up picks another of the caller's connections, and `0` only starts the caller.
  * - `+50` lets 50 ms pass, and `-key` expires a key.
  * - A final `.` leaves out the callers whose letter doesn't appear.
@@ -25,7 +26,7 @@ const MARKS = { 'lost reply': '?', lag: '~' } as const;
 /** Matches a suffix that consists of at least ten repetitions of one pattern. */
 const REPETITION = /(.{1,40}?)\1{9,}$/;
 const TOKEN =
-  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~]?)|\+(?<ms>\d+(?:\.\d+)?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
+  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^]?)|\+(?<ms>\d+(?:\.\d+)?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
 export function formatCode(moves: readonly Move[], { omitsOthers = false, isEndless = false } = {}): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
@@ -39,7 +40,7 @@ function formatMove(move: Move, next: Move | undefined): string {
     case 'start':
       return next?.kind === 'step' && next.caller === move.caller ? '' : `${callerLetter(move.caller)}0`;
     case 'step':
-      return `${callerLetter(move.caller)}${move.choice > 0 ? move.choice + 1 : ''}${move.fault ? MARKS[move.fault] : ''}`;
+      return `${callerLetter(move.caller)}${move.choice > 0 ? move.choice + 1 : ''}${move.fault ? MARKS[move.fault] : ''}${move.isLate ? '^' : ''}`;
     case 'crash':
       return `${callerLetter(move.caller)}!`;
     case 'wait':
@@ -86,5 +87,5 @@ function parseToken({
   if (mark === '!') return { kind: 'crash', caller };
   if (line === '0') return { kind: 'start', caller };
   const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
-  return { kind: 'step', caller, choice: line ? Number(line) - 1 : 0, fault };
+  return { kind: 'step', caller, choice: line ? Number(line) - 1 : 0, fault, isLate: mark === '^' };
 }

@@ -70,6 +70,14 @@ export class Sandbox {
     this.#hooks.hookLoaded();
   }
 
+  /** If the callers have used a real socket, tries what may bring it under control, and asks for a restart. */
+  controlEscapedRequests(): void {
+    const { io, steps, stage } = this;
+    if (io.uncontrolled.size === 0 || stage.hasLearned || !steps.hasTargets || steps.followsBuilders) return;
+    steps.followsBuilders = true;
+    stage.hasLearned = true;
+  }
+
   start(actor: Actor, work: () => unknown): void {
     const { stage } = this;
     const end = (ending: Ending) => {

@@ -17,9 +17,19 @@ export class Budget {
     this.#startedAt = hrtime();
   }
 
+  /** The number of schedules that still fit, if they take as long as the earlier ones. */
+  get remaining(): number {
+    const seconds = this.#elapsedSeconds;
+    return Math.min(this.#schedules - this.used, ((this.#seconds - seconds) / seconds) * this.used);
+  }
+
+  get #elapsedSeconds(): number {
+    const [seconds, nanos] = hrtime(this.#startedAt);
+    return seconds + nanos / 1e9;
+  }
+
   /** Whether the given fraction of the budget has been used. */
   isSpent(share = 1): boolean {
-    const [seconds, nanos] = hrtime(this.#startedAt);
-    return this.used >= this.#schedules * share || seconds + nanos / 1e9 >= this.#seconds * share;
+    return this.used >= this.#schedules * share || this.#elapsedSeconds >= this.#seconds * share;
   }
 }

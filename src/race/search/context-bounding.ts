@@ -1,31 +1,35 @@
 /**
  * Explores interleavings by iterative context bounding (Musuvathi and Qadeer, 2007): first all schedules with no
  * preemption, then those with one, and so on. So the first failure has the fewest preemptions. A fault counts as one
- * preemption.
+ * preemption, and so does a late reply or any other change in the order of one caller's concurrent operations.
  *
- * Schedules with no preemption are the serial ones, and their outcomes define what the default check accepts.
+ * Schedules that never interrupt a caller are the serial ones, and their outcomes define what the default check
+ * accepts.
  *
  * Every schedule is a real run, so the search keeps a graph of the states it has seen and runs only to discover a new
- * edge. Three reductions avoid most runs:
+ * edge. Three reductions avoid most runs. The first two rely on footprints, and are off if memory is shared:
  * - Two independent steps lead to the same state in either order, so once one order has run, the other's last edge is
  *   inferred.
  * - A caller is not preempted around steps that no other caller conflicts with.
  * - Callers that are the same function start in order, except in serial schedules.
  */
+import type { Outcome } from '../check/outcome.ts';
 import { SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { defaultMove, isFault, type Move, moveId, runner } from '../schedule/move.ts';
-import { lastRunner, type Run, type Runner, type Scope, type Strategy } from './runner.ts';
+import type { Run, Runner, Scope, Strategy } from './runner.ts';
 import { HistoryTable, StateKey } from './state-key.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;
+/** The limit on serial schedules, for each number of reorderings, that may run to explain one outcome. */
+const MAX_SERIAL_RUNS = 1_000;
 
 interface State {
   readonly moves: readonly Move[];
   readonly running: readonly number[];
-  readonly isPinned: boolean;
+  readonly isAfterLateStep: boolean;
   readonly edges: Map<string, Edge>;
   readonly incoming: Edge[];
   /**
@@ -64,6 +68,8 @@ export interface SearchOptions {
   readonly reduces: boolean;
   /** Whether arguments and results are the same whenever a schedule is repeated. */
   readonly hasStableValues: boolean;
+  /** If set, only serial schedules are explored, and their outcomes are added to these. */
+  readonly extendsSerial?: SerialOutcomes;
 }
 
 /** Thrown when replaying a schedule prefix leads to a different state than it did before. */
@@ -78,8 +84,6 @@ export class Divergence extends Error {
 
 export class ContextBoundedSearch {
   readonly serial: SerialOutcomes;
-  /** The number of branches that reductions have skipped. */
-  skipped = 0;
   /** The number of schedules with a preemption that have run. */
   interleavings = 0;
   readonly #runner: Runner;
@@ -92,11 +96,12 @@ export class ContextBoundedSearch {
   readonly #queues: Branch[][] = [];
   /** Branches that are redundant unless a later schedule reveals a conflict. */
   #deferred: Branch[] = [];
+  #serialSearch: ContextBoundedSearch | undefined;
 
   constructor(runner: Runner, scope: Scope, options: SearchOptions) {
     this.#runner = runner;
     this.#scope = scope;
-    this.#options = options;
+    this.#options = { ...options, reduces: options.reduces && scope.memory !== 'shared' };
     // Identical callers have different random seeds. If they use random numbers, the default check can't treat their
     // results as interchangeable, so the serial schedules must run them in every order.
     this.#permutesTwins =
@@ -104,9 +109,9 @@ export class ContextBoundedSearch {
       (runner.usesDefaultCheck && runner.sandbox.stage.hasDrawnRandom);
     const groupOf = (caller: number) => (this.#permutesTwins ? caller : runner.scenario.twins[caller]);
     const groups = [...new Set(scope.callers.map(groupOf))];
-    this.serial = new SerialOutcomes(
-      groups.map((group) => scope.callers.filter((caller) => groupOf(caller) === group)),
-    );
+    this.serial =
+      options.extendsSerial ??
+      new SerialOutcomes(groups.map((group) => scope.callers.filter((caller) => groupOf(caller) === group)));
   }
 
   /**
@@ -118,12 +123,23 @@ export class ContextBoundedSearch {
     return next < 0 ? Number.POSITIVE_INFINITY : next - 1;
   }
 
+  /** The number of branches that are waiting to be explored. */
+  get queued(): number {
+    return this.#queues.reduce((sum, { length }) => sum + length, 0);
+  }
+
   /**
    * Continues the search until all schedules with up to `maxPreemptions` preemptions are explored, or until the
-   * fraction `budgetShare` of the budget is spent. Returns the first run that fails.
+   * fraction `budgetShare` of the budget is spent, or `maxRuns` schedules have run. Returns the first run that fails.
    * @throws Divergence
    */
-  async explore(maxPreemptions: number, budgetShare: number): Promise<Run | undefined> {
+  async explore(
+    maxPreemptions: number,
+    budgetShare: number,
+    maxRuns = Number.POSITIVE_INFINITY,
+  ): Promise<Run | undefined> {
+    const { budget } = this.#runner;
+    const maxUsed = budget.used + maxRuns;
     if (this.#states.size === 0) {
       const run = await this.#run(undefined);
       if (run.problem !== undefined) return run;
@@ -135,7 +151,7 @@ export class ContextBoundedSearch {
       if (this.#isRedundant(branch)) this.#deferred.push(branch);
       else {
         if (this.#findEdge(branch) === undefined) {
-          if (this.#runner.budget.isSpent(budgetShare)) return undefined;
+          if (budget.isSpent(budgetShare) || budget.used >= maxUsed) return undefined;
           const run = await this.#run(branch);
           if (run.problem !== undefined) return run;
         }
@@ -147,12 +163,38 @@ export class ContextBoundedSearch {
     return undefined;
   }
 
+  /** Applies the default check to a run with the callers of this search. */
+  async check(run: Run): Promise<Run> {
+    const { outcome, moves, scope } = run;
+    const { serial } = this;
+    if (outcome === undefined || serial.explains(outcome)) return run;
+    // If the run has reordered a caller's own operations, it must be compared with serial executions that do so too.
+    const reorderings = moves.filter(
+      (move) => move.kind === 'step' && (move.isLate || move.choice > 0),
+    ).length;
+    if (reorderings > 0) {
+      this.#serialSearch ??= new ContextBoundedSearch(this.#runner, scope, {
+        ...this.#options,
+        extendsSerial: serial,
+      });
+      for (let bound = 1; bound <= reorderings && !serial.explains(outcome); bound++) {
+        const failure = await this.#serialSearch.explore(bound, Number.POSITIVE_INFINITY, MAX_SERIAL_RUNS);
+        if (failure !== undefined) return failure;
+      }
+    }
+    return serial.explains(outcome)
+      ? run
+      : { ...run, problem: { kind: 'not serializable', outcome, serial } };
+  }
+
   #expand(state: State, parent: Branch | undefined): void {
     const { last, preemptions = 0, isMirror = false } = parent ?? {};
     const context = `${last} ${isMirror}`;
     if (state.expanded.has(context)) return;
     state.expanded.add(context);
+    const isSerialOnly = this.#options.extendsSerial !== undefined;
     for (const move of state.moves) {
+      if (isSerialOnly && interrupts(state, move, last)) continue;
       const branch = {
         parent,
         from: state,
@@ -161,7 +203,7 @@ export class ContextBoundedSearch {
         preemptions: preemptions + cost(state, move, last),
         isMirror: isMirror || this.#startsOutOfOrder(state, move),
       };
-      if (branch.isMirror && (branch.preemptions > 0 || !this.#permutesTwins)) continue;
+      if (branch.isMirror && ((branch.preemptions > 0 && !isSerialOnly) || !this.#permutesTwins)) continue;
       (this.#queues[branch.preemptions] ??= []).push(branch);
     }
   }
@@ -204,7 +246,6 @@ export class ContextBoundedSearch {
     this.#deferred = [];
     for (const branch of deferred)
       (this.#isRedundant(branch) ? this.#deferred : (this.#queues[branch.preemptions] ??= [])).push(branch);
-    this.skipped = Math.max(this.skipped, this.#deferred.length);
   }
 
   /**
@@ -214,9 +255,9 @@ export class ContextBoundedSearch {
   #findEdge({ from, move }: Branch): Edge | undefined {
     const id = moveId(move);
     const known = from.edges.get(id);
-    if (known !== undefined || !this.#options.reduces || move.kind !== 'step' || isFault(move)) return known;
+    if (known !== undefined || !this.#options.reduces || move.kind !== 'step' || !isPlain(move)) return known;
     for (const first of from.incoming) {
-      if (first.move.kind !== 'step' || first.move.caller === move.caller || isFault(first.move)) continue;
+      if (first.move.kind !== 'step' || first.move.caller === move.caller || !isPlain(first.move)) continue;
       const swapped = first.from.edges.get(id);
       const closing = swapped?.to.edges.get(moveId(first.move));
       if (swapped === undefined || closing?.reaction !== first.reaction) continue;
@@ -225,10 +266,6 @@ export class ContextBoundedSearch {
         !swapped.footprint.commutesWith(closing.footprint)
       )
         continue;
-      // Don't infer the edge if a caller is in the middle of a pipeline afterwards. With the two steps swapped, a
-      // different caller would be in that position, so the resulting states aren't equal.
-      if (closing.to.isPinned) continue;
-      this.skipped++;
       return connect({ ...swapped, from, to: closing.to });
     }
     return undefined;
@@ -238,63 +275,68 @@ export class ContextBoundedSearch {
   async #run(branch: Branch | undefined): Promise<Run> {
     const prefix: Branch[] = [];
     for (let at = branch; at !== undefined; at = at.parent) prefix.push(at);
-    const isSerial = (branch?.preemptions ?? 0) === 0;
-    const walk = this.#walk(prefix.reverse(), isSerial);
+    const walk = this.#walk(prefix.reverse());
     const run = await this.#runner.run(this.#scope, walk);
     if (run.problem !== undefined) return run;
     if (walk.hasDiverged) throw new Divergence(run);
-    if (!isSerial) this.interleavings++;
-    const { outcome } = run;
-    if (outcome === undefined) return run;
-    if (isSerial) this.serial.add(outcome);
-    if (isSerial || this.serial.explains(outcome)) return run;
-    return { ...run, problem: { kind: 'not serializable', outcome, serial: this.serial } };
+    if (!walk.isSerial) this.interleavings++;
+    else if (run.outcome !== undefined) this.serial.add(run.outcome);
+    return walk.isSerial || this.#options.extendsSerial !== undefined ? run : this.check(run);
   }
 
-  #walk(prefix: readonly Branch[], isSerial: boolean): Strategy & { hasDiverged: boolean } {
+  #walk(prefix: readonly Branch[]): Strategy & { hasDiverged: boolean; isSerial: boolean } {
     let key: StateKey | undefined;
     let arrival: Omit<Edge, 'to'> | undefined;
     let state: State;
+    let last: number | undefined;
+    let isBetweenCalls = false;
     const walk = {
       hasDiverged: false,
+      isSerial: true,
       choose: (moves: readonly Move[], execution: Execution) => {
         key ??= new StateKey(this.#histories, execution, this.#options.hasStableValues);
         const name = this.#options.reduces
           ? key.value
           : `${key.value} ${this.#histories.number(execution.moves.map(moveId).join())}`;
-        state = this.#visit(`${name} ${moves.map(moveId)}`, moves, execution, isSerial);
+        const { size } = this.#states;
+        state = this.#visit(`${name} ${moves.map(moveId)}`, moves, execution);
+        isBetweenCalls = this.#states.size > size && state.running.length === 0;
         if (arrival !== undefined && !arrival.from.edges.has(moveId(arrival.move)))
           connect({ ...arrival, to: state });
         const planned = prefix[execution.moves.length];
         walk.hasDiverged ||= planned !== undefined && planned.from !== state;
         if (planned !== undefined && !walk.hasDiverged) return planned.move;
-        const last = lastRunner(execution.moves);
         const fresh = moves.filter((move) => !state.edges.has(moveId(move)) && cost(state, move, last) === 0);
         return defaultMove(fresh, last) ?? defaultMove(moves, last);
       },
+      // Between two calls of a serial schedule, record the outcome for the subset of callers that have run so far.
+      wantsOutcome: () =>
+        isBetweenCalls && walk.isSerial && this.#runner.usesDefaultCheck
+          ? (outcome: Outcome) => this.serial.add(outcome)
+          : undefined,
       observe: (move: Move, footprint: Footprint) => {
+        walk.isSerial &&= !interrupts(state, move, last);
+        last = runner(move) ?? last;
         arrival = { from: state, move, footprint, reaction: (key as StateKey).advance(move, footprint) };
       },
     };
     return walk;
   }
 
-  #visit(name: string, moves: readonly Move[], execution: Execution, isSerial: boolean): State {
+  #visit(name: string, moves: readonly Move[], execution: Execution): State {
     const known = this.#states.get(name);
     if (known !== undefined) return known;
     const running = execution.running.map(({ index }) => index);
+    const previous = execution.moves.at(-1);
     const state = {
       moves,
       running,
-      isPinned: execution.pinned !== undefined,
+      isAfterLateStep: previous?.kind === 'step' && previous.isLate === true,
       edges: new Map(),
       incoming: [],
       expanded: new Set<string>(),
     };
     this.#states.set(name, state);
-    // Between two calls of a serial schedule, record the outcome for the subset of callers that have run so far.
-    if (isSerial && running.length === 0 && moves.length > 0 && this.#runner.usesDefaultCheck)
-      this.serial.add(this.#runner.captureOutcome(execution));
     return state;
   }
 }
@@ -305,15 +347,37 @@ function connect(edge: Edge): Edge {
   return edge;
 }
 
-/**
- * Returns the preemptions that a move costs: one for switching away from a caller that could continue or is only
- * sleeping, and one for a fault.
- */
-function cost({ moves, running }: State, move: Move, last: number | undefined): number {
-  const couldGoOn =
-    last !== undefined &&
-    moves.some((each) => runner(each) === last || (each.kind === 'wait' && running.includes(last)));
-  // A key expiring between two calls doesn't count as a preemption, because that can also happen in a serial execution.
-  const interrupts = isFault(move) && !(move.kind === 'expiry' && running.length === 0);
-  return Number(couldGoOn && (runner(move) ?? last) !== last) + Number(interrupts);
+function isPlain(step: Move & { kind: 'step' }): boolean {
+  return step.fault === undefined && !step.isLate;
+}
+
+/** Whether a move switches away from a caller that could continue, is only sleeping, or waits for a late reply. */
+function preempts({ moves, running, isAfterLateStep }: State, move: Move, last: number | undefined): boolean {
+  if (last === undefined || (runner(move) ?? last) === last) return false;
+  const couldGoOn = moves.some(
+    (each) => runner(each) === last || (each.kind === 'wait' && running.includes(last)),
+  );
+  return couldGoOn || isAfterLateStep;
+}
+
+/** A key expiring between two calls doesn't count as a fault, because that can also happen in a serial execution. */
+function injectsFault({ running }: State, move: Move): boolean {
+  return isFault(move) && !(move.kind === 'expiry' && running.length === 0);
+}
+
+/** Whether a schedule with this move is no longer serial. */
+function interrupts(state: State, move: Move, last: number | undefined): boolean {
+  return preempts(state, move, last) || injectsFault(state, move);
+}
+
+/** Returns the preemptions that a move costs. A late step has already paid for the context switch that follows it. */
+function cost(state: State, move: Move, last: number | undefined): number {
+  const reorders =
+    move.kind === 'step' &&
+    (move.isLate === true ||
+      state.moves.some(
+        (each) => each.kind === 'step' && each.caller === move.caller && each.choice < move.choice,
+      ));
+  const switches = preempts(state, move, last) && !state.isAfterLateStep;
+  return Number(switches) + Number(injectsFault(state, move)) + Number(reorders);
 }

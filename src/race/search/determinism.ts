@@ -60,7 +60,7 @@ export function findSkippedWork(first: Run, later: Run): string | undefined {
   const commands = ({ events }: Run) =>
     events
       .flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []))
-      .filter(({ batch }) => batch !== undefined);
+      .filter(({ kind }) => kind === 'command');
   const remaining = commands(later).map(({ name }) => name);
   const skipped = commands(first).find(
     ({ name }) => remaining.splice(remaining.indexOf(name) >>> 0, 1).length === 0,

@@ -1,4 +1,10 @@
-/** Decides which schedules to run, in what order, and confirms and shrinks a failure before it is reported. */
+/**
+ * Decides which schedules to run, in what order, and confirms and shrinks a failure before it is reported.
+ *
+ * Two searches take turns. The reduced search skips schedules that only swap steps on unrelated data, and so finds most
+ * races quickly. It proves nothing about variables that the callers share. The exhaustive search covers those, and
+ * skips a schedule only if it is equivalent to another whatever the callers' code does.
+ */
 import { describeEnding, describeThrown } from '../check/call-result.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
@@ -13,7 +19,7 @@ import {
   leakError,
   nondeterminismError,
 } from './determinism.ts';
-import { randomStrategy } from './random-schedules.ts';
+import { createProbe, randomStrategy } from './random-schedules.ts';
 import { replay } from './replay.ts';
 import { type Detail, follow, Restart, type Run, type Runner, type Scope } from './runner.ts';
 import { dropCallers, removeSwitches } from './shrink.ts';
@@ -27,12 +33,12 @@ const MAX_PAIR_PREEMPTIONS = 2;
  */
 const PAIR_SHARE = 0.5;
 const SEARCH_SHARE = 0.7;
-/**
- * The maximum number of random schedules to run after the systematic search is complete, as a double check. They are
- * needed because invariants may read in-memory state, which the search's partial-order reductions don't take into
- * account.
- */
-const MAX_EXTRA_SCHEDULES = 10;
+/** The number of schedules with two preemptions that are tried on shared memory, even if the search can't finish. */
+const MAX_MEMORY_RUNS = 150;
+/** The number of random schedules from which the size of the exhaustive search is estimated. */
+const PROBES = 12;
+/** The estimate is rough, so a search is also attempted if it seems this much too large. */
+const ESTIMATE_TOLERANCE = 1.5;
 const MAX_RESTARTS = 100;
 const MAX_PATIENCE = 16;
 const MAX_SHRINK_SECONDS = 0.5;
@@ -47,6 +53,15 @@ export interface Coverage {
   readonly randomSchedules: number;
   /** The number of schedules that were checked and are not serial. */
   readonly interleavings: number;
+  /** Set if the reduced search is complete, but the exhaustive one isn't. */
+  readonly memoryGap: MemoryGap | undefined;
+}
+
+export interface MemoryGap {
+  /** The preemption bound that the exhaustive search reached for every pair of callers. */
+  readonly bound: number;
+  /** The estimated number of schedules of a complete search, if there was time to estimate it. */
+  readonly estimate: number | undefined;
 }
 
 export class Explorer {
@@ -151,8 +166,10 @@ export class Explorer {
     // slow caller was once mistaken for a blocked one, or the callers share state that is missing from their steps'
     // footprints (the recorded reads and writes).
     if (quiescence.hasGuessed && quiescence.patience === 1) quiescence.patience *= 4;
-    else if (this.#options.reduces) this.#options.reduces = false;
-    else throw nondeterminismError('the callers behaved differently from before');
+    else if (this.#options.reduces) {
+      this.#options.reduces = false;
+      this.#runner.sharesMemory = true;
+    } else throw nondeterminismError('the callers behaved differently from before');
     throw new Restart();
   }
 
@@ -165,7 +182,9 @@ export class Explorer {
 
   async #explore(): Promise<Run | Coverage> {
     const runner = this.#runner;
-    const pairs = this.#pairs().map((scope) => this.#searchOf(scope));
+    const { everyone } = runner;
+    const hasPairs = everyone.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
+    const pairs = hasPairs ? this.#searchPairs(everyone) : [];
     for (let bound = 1; bound <= MAX_PAIR_PREEMPTIONS; bound++)
       for (const pair of pairs) {
         const failure = runner.budget.isSpent(PAIR_SHARE) ? undefined : await pair.explore(bound, PAIR_SHARE);
@@ -175,14 +194,21 @@ export class Explorer {
     const serialFailure = await search.explore(0, SEARCH_SHARE);
     if (serialFailure !== undefined) return serialFailure;
     if (search.bound >= 0) this.#rejectConstantErrors(search.serial);
-    const failure = await search.explore(UNLIMITED, SEARCH_SHARE);
+    const failure =
+      (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_SHARE)) ??
+      (await this.#exploreMemoryInPairs(1, SEARCH_SHARE)) ??
+      (await search.explore(UNLIMITED, SEARCH_SHARE));
     if (failure !== undefined) return failure;
+    const memoryGap =
+      search.bound === UNLIMITED && runner.sharesMemory ? await this.#exploreMemory() : undefined;
+    if (memoryGap !== undefined && 'moves' in memoryGap) return memoryGap;
     const randomSchedules = await this.#sample(search);
     if (typeof randomSchedules !== 'number') return randomSchedules;
     return {
       bound: search.bound,
       pairBound: pairs.length === 0 ? undefined : Math.min(...pairs.map(({ bound }) => bound)),
       randomSchedules,
+      memoryGap,
       interleavings: [search, ...pairs].reduce(
         (sum, { interleavings }) => sum + interleavings,
         randomSchedules,
@@ -190,22 +216,80 @@ export class Explorer {
     };
   }
 
+  async #exploreMemoryInPairs(
+    bound: number,
+    budgetShare: number,
+    maxRuns = UNLIMITED,
+  ): Promise<Run | undefined> {
+    const { everyone, sharesMemory, budget } = this.#runner;
+    const pairs = sharesMemory ? this.#searchPairs({ ...everyone, memory: 'shared' }) : [];
+    for (const pair of pairs) {
+      if (budget.isSpent(budgetShare)) return undefined;
+      const failure = await pair.explore(bound, budgetShare, maxRuns / pairs.length);
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
+  }
+
+  /** Runs the exhaustive search, unless it clearly can't finish. Returns undefined if it has covered everything. */
+  async #exploreMemory(): Promise<Run | MemoryGap | undefined> {
+    const { everyone, budget } = this.#runner;
+    const scope: Scope = { ...everyone, memory: 'shared' };
+    const search = this.#searchOf(scope);
+    const early = await this.#exploreMemoryInPairs(MAX_PAIR_PREEMPTIONS, 1, MAX_MEMORY_RUNS);
+    if (early !== undefined || search.bound === UNLIMITED) return early;
+    const probed = budget.isSpent() ? undefined : await this.#estimate(scope);
+    if (typeof probed === 'object') return probed;
+    let estimate = probed;
+    while (estimate !== undefined && estimate <= budget.remaining * ESTIMATE_TOLERANCE && !budget.isSpent()) {
+      const queued = search.queued;
+      const failure = await search.explore(search.bound + 1, 1);
+      if (failure !== undefined || search.bound === UNLIMITED) return failure;
+      // Probes can miss the largest subtrees. But the numbers of schedules for each bound form a bell curve, so while
+      // they still grow, most schedules lie ahead.
+      const growth = search.bound < MAX_PAIR_PREEMPTIONS ? 0 : search.queued / queued;
+      estimate = search.queued * (1 + growth ** 2);
+    }
+    if (estimate !== undefined) estimate = Math.max(probed ?? 0, budget.used + estimate);
+    return { bound: Math.min(...this.#searchPairs(scope).map(({ bound }) => bound)), estimate };
+  }
+
+  /** Returns the estimated number of schedules, or a random schedule that fails. */
+  async #estimate(scope: Scope): Promise<Run | number> {
+    const runner = this.#runner;
+    const estimates: number[] = [];
+    do {
+      const probe = createProbe(estimates.length + 1);
+      const run = await this.#check(await runner.run(scope, probe));
+      if (run.problem !== undefined) return this.#simplify(run);
+      estimates.push(probe.estimate);
+    } while (estimates.length < PROBES && !runner.budget.isSpent());
+    // The search starts identical callers in only one of their orders.
+    const { twins } = runner.scenario;
+    const orders = twins.reduce(
+      (product, twin, at) => product * twins.slice(0, at + 1).filter((each) => each === twin).length,
+      1,
+    );
+    return estimates.reduce((sum, each) => sum + each) / estimates.length / orders;
+  }
+
   /**
-   * Returns the pairs of callers to explore. Callers that run the same function are interchangeable, so there is only
+   * Returns a search for each pair of callers. Callers that run the same function are interchangeable, so there is only
    * one pair for each combination of functions. If the user has given an invariant, the remaining callers run after the
    * pair, because the invariant may depend on all callers.
    */
-  #pairs(): readonly Scope[] {
-    const { everyone, scenario, usesDefaultCheck } = this.#runner;
+  #searchPairs(everyone: Scope): readonly ContextBoundedSearch[] {
+    const { scenario, usesDefaultCheck } = this.#runner;
     const { callers } = everyone;
-    if (callers.length <= MAX_CALLERS_WITHOUT_PAIRS) return [];
+    if (callers.length <= 2) return [this.#searchOf(everyone)];
     const pairs = new Map<string, Scope>();
     for (const second of callers)
       for (const first of callers.slice(0, second)) {
         const name = [scenario.twins[first], scenario.twins[second]].sort().join();
-        if (!pairs.has(name)) pairs.set(name, { callers: [first, second], othersFollow: !usesDefaultCheck });
+        if (!pairs.has(name))
+          pairs.set(name, { ...everyone, callers: [first, second], othersFollow: !usesDefaultCheck });
       }
-    return [...pairs.values()];
+    return [...pairs.values()].map((scope) => this.#searchOf(scope));
   }
 
   /** Throws if a caller always fails, which more likely means a broken test than correct code. */
@@ -215,7 +299,7 @@ export class Explorer {
       const failsEarly = contention.isEmpty && ending?.kind === 'threw';
       if (ending === undefined || !(failsEarly || serial.alwaysFails(caller))) continue;
       const when = failsEarly
-        ? 'before anything has reached Redis'
+        ? 'before anything has reached Redis or a database'
         : 'in every serial execution, so there is nothing to compare';
       const name = `Caller ${callerLetter(caller)}`;
       if (ending.kind === 'returned') throw new Error(`${name} fails ${when}: it ${describeEnding(ending)}`);
@@ -224,35 +308,30 @@ export class Explorer {
   }
 
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
-  async #sample({ bound, skipped }: ContextBoundedSearch): Promise<Run | number> {
+  async #sample({ bound }: ContextBoundedSearch): Promise<Run | number> {
     const runner = this.#runner;
-    // The default check compares each outcome with those of the serial executions. With that check, skip the random
-    // schedules if not all serial executions have run yet (`bound < 0`), or if the systematic search is already
-    // complete.
-    if (runner.usesDefaultCheck && (bound < 0 || bound === UNLIMITED)) return 0;
-    const limit = bound === UNLIMITED ? Math.min(skipped, MAX_EXTRA_SCHEDULES) : UNLIMITED;
+    // The default check needs the outcomes of all serial executions.
+    if (bound === UNLIMITED || (runner.usesDefaultCheck && bound < 0)) return 0;
     const strategy = randomStrategy();
     let count = 0;
-    for (; count < limit && !runner.budget.isSpent(); count++) {
+    for (; !runner.budget.isSpent(); count++) {
       const run = await this.#check(await runner.run(runner.everyone, strategy));
-      if (run.problem === undefined) continue;
-      const time = new Budget(MAX_SHRINK_SECONDS, UNLIMITED);
-      return removeSwitches(run, this.#attempt, () => time.isSpent());
+      if (run.problem !== undefined) return this.#simplify(run);
     }
     return count;
   }
 
+  /** Shrinks a random schedule that fails. */
+  #simplify(run: Run): Promise<Run> {
+    const time = new Budget(MAX_SHRINK_SECONDS, UNLIMITED);
+    return removeSwitches(run, this.#attempt, () => time.isSpent());
+  }
+
   /** Applies the default check to a run. */
   async #check(run: Run): Promise<Run> {
-    const { outcome } = run;
-    if (outcome === undefined) return run;
+    if (run.outcome === undefined) return run;
     const search = this.#searchOf(run.scope);
-    const serialFailure = await search.explore(0, UNLIMITED);
-    if (serialFailure !== undefined) return serialFailure;
-    const { serial } = search;
-    return serial.explains(outcome)
-      ? run
-      : { ...run, problem: { kind: 'not serializable', outcome, serial } };
+    return (await search.explore(0, UNLIMITED)) ?? search.check(run);
   }
 
   readonly #attempt = async (scope: Scope, plan: readonly Move[]): Promise<Run> =>

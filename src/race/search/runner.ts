@@ -7,6 +7,7 @@ import { callerLetter, type Ending, type Footprint } from '../runtime/actor.ts';
 import { Execution, type ExecutionOptions, MAX_MOVES, type TraceEvent } from '../schedule/execution.ts';
 import { defaultMove, type Move, moveId, runner } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
+import type { Memory } from '../schedule/step-choices.ts';
 import type { Budget } from './budget.ts';
 import { Contention } from './contention.ts';
 import { describeActor } from './state-key.ts';
@@ -15,6 +16,7 @@ import { describeActor } from './state-key.ts';
 export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
   readonly twins: readonly number[];
+  readonly sharesMemory: boolean;
   /** Runs the user's `setup` hook, and instruments the methods in the `steps` option. */
   prepare(): Promise<void>;
   readonly always: (() => unknown) | undefined;
@@ -30,6 +32,7 @@ export interface Scope {
    * continue.
    */
   readonly othersFollow: boolean;
+  readonly memory: Memory;
 }
 
 export type Problem =
@@ -70,6 +73,8 @@ export interface Strategy {
   /** Picks the next move from the possible `moves`, or returns undefined to end the schedule. */
   choose(moves: readonly Move[], execution: Execution): Move | undefined;
   observe?(move: Move, footprint: Footprint): void;
+  /** Called after `choose`. Returns a function that wants the outcome so far, if it is of interest. */
+  wantsOutcome?(): ((outcome: Outcome) => void) | undefined;
 }
 
 /**
@@ -86,6 +91,10 @@ export class Runner {
   readonly randomNames = new RandomNames();
   /** The total number of caller runs, over all schedules. */
   callerRuns = 0;
+  /** Whether the callers may share variables. It becomes true if they are seen to, whatever the options say. */
+  sharesMemory: boolean;
+  /** Describes each caller's result, if the default check couldn't look inside it. */
+  readonly opaqueResults = new Map<number, string>();
   /** The very first run, even if it was discarded. */
   first: Run | undefined;
 
@@ -93,6 +102,7 @@ export class Runner {
     this.sandbox = sandbox;
     this.scenario = scenario;
     this.budget = budget;
+    this.sharesMemory = scenario.sharesMemory;
   }
 
   get usesDefaultCheck(): boolean {
@@ -101,10 +111,14 @@ export class Runner {
 
   get everyone(): Scope {
     const callers = this.scenario.callers.flatMap(({ role }, index) => (role === 'client' ? [index] : []));
-    return { callers, othersFollow: false };
+    return { callers, othersFollow: false, memory: this.sharesMemory ? 'ignored' : 'separate' };
   }
 
-  captureOutcome(execution: Execution): Outcome {
+  async #captureOutcome(execution: Execution): Promise<Outcome> {
+    for (const { ending, index } of execution.actors) {
+      const part = ending?.kind === 'returned' ? (ending.value as CallResult).opaquePart : undefined;
+      if (part !== undefined) this.opaqueResults.set(index, part);
+    }
     return this.randomNames.mask(captureOutcome(execution, this.sandbox.host.server, this.scenario.refused));
   }
 
@@ -118,7 +132,7 @@ export class Runner {
     host.server.reset();
     await this.scenario.prepare();
     host.server.replicate();
-    const execution = new Execution(this.sandbox, this.scenario);
+    const execution = new Execution(this.sandbox, this.scenario, scope.memory);
     let run: Run;
     try {
       run = await this.#play(execution, scope, strategy, detail);
@@ -130,6 +144,7 @@ export class Runner {
     // Don't charge the first run to the time budget, because it may load modules and open connections.
     if (this.first === undefined) this.budget.restartClock();
     this.first ??= run;
+    this.sandbox.controlEscapedRequests();
     if (!stage.hasLearned) return run;
     this.sandbox.io.uncontrolled.clear();
     throw new Restart();
@@ -143,11 +158,9 @@ export class Runner {
     while (problem === undefined) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      // Don't check the `always` invariant in the middle of a pipeline. No other client can observe that state, unless
-      // the schedule splits the pipeline.
-      const isInsidePipeline = move !== undefined && execution.pinned?.caller === (runner(move) ?? -1);
-      if (!isInsidePipeline) problem = this.#checkAlways();
+      problem = this.#checkAlways();
       if (move === undefined || problem !== undefined) break;
+      strategy.wantsOutcome?.()?.(await this.#captureOutcome(execution));
       const footprint = await execution.make(move);
       if (move.kind === 'step') this.contention.record(move.caller, footprint);
       strategy.observe?.(move, footprint);
@@ -185,7 +198,7 @@ export class Runner {
     // caller that was left out.
     if (stuck.length > 0)
       return omitsCallers(scope, this.everyone) ? {} : { problem: { kind: 'stuck', callers: stuck } };
-    if (this.usesDefaultCheck) return { outcome: this.captureOutcome(execution) };
+    if (this.usesDefaultCheck) return { outcome: await this.#captureOutcome(execution) };
     const results = this.everyone.callers.map((caller) => {
       const ending = endings[caller];
       return ending?.kind === 'returned' ? (ending.value as CallResult).value : undefined;

@@ -12,7 +12,7 @@ export type Attempt = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
 export async function dropCallers(failure: Run, everyone: Scope, attempt: Attempt): Promise<Run> {
   let best = failure;
   const tryOnly = async (callers: readonly number[]): Promise<void> => {
-    const scope = { callers, othersFollow: false };
+    const scope = { ...best.scope, callers, othersFollow: false };
     const run = await attempt(scope, best.moves);
     if (run.problem?.kind !== best.problem?.kind) return;
     // Reject this smaller set of callers if the invariant fails even when they run serially. Such a failure is caused

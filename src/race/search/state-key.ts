@@ -50,7 +50,7 @@ export class StateKey {
   }
 
   get value(): string {
-    return `${this.#histories} ${this.#barrier} ${this.#execution.pinned?.caller}`;
+    return `${this.#histories} ${this.#barrier} ${this.#execution.pinned}`;
   }
 
   /** Records a move, and returns a description of what the affected callers do next. */

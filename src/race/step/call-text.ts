@@ -1,6 +1,6 @@
 /**
- * Describes calls to the objects in the `steps` option, such as a database pool. Guesses from each call's method name
- * and SQL whether it changes anything.
+ * Describes queries and calls to the objects in the `steps` option. Its guess whether a call changes anything is never
+ * used to skip a schedule: the search treats every call as a write.
  */
 import { isError } from '../../base/error.ts';
 import { showValue } from '../runtime/value-text.ts';
@@ -9,7 +9,7 @@ const SQL_START =
   /^\s*(select|insert|update|delete|with|begin|start|commit|end|rollback|savepoint|release|set|show|merge|truncate|lock|call|create|drop|alter)\b/i;
 const SQL_CONTROL = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
 const SQL_CHANGE = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
-const SQL_SIDE_EFFECT = /\bfor (no key |key )?(update|share)\b|lock|nextval|setval/i;
+const LEADING_COMMENTS = /^(\s*(--.*\n|\/\*[\s\S]*?\*\/))+/;
 /**
  * Matches method names that suggest a read. This guess is only used by the default check of `explore`, which compares
  * outcomes with those of serial executions.
@@ -22,8 +22,6 @@ export interface CallText {
   readonly text: string;
   /** The statement, if the call runs SQL. */
   readonly sql: string | undefined;
-  /** Whether the call is certain to neither change nor lock anything, so that it commutes with other pure reads. */
-  readonly isPureRead: boolean;
   /** Whether the call probably changes something. */
   readonly isWrite: boolean;
 }
@@ -39,21 +37,22 @@ export function describeCall(name: string, allArgs: readonly unknown[]): CallTex
   const args = allArgs.filter((each) => typeof each !== 'function');
   if (name === 'fetch') return describeFetch(args[0], args[1] as RequestInit | undefined);
   const query = Object(args[0]) as SqlQuery;
-  const statement = [args[0], query.text, query.sql].find((each) => typeof each === 'string');
-  if (typeof statement === 'string' && SQL_START.test(statement) && /\s|^[a-z]{3,8};?$/i.test(statement))
+  const statement = [args[0], query.text, query.sql]
+    .find((each) => typeof each === 'string')
+    ?.replace(LEADING_COMMENTS, '');
+  if (statement !== undefined && SQL_START.test(statement) && /\s|^[a-z]{3,8};?$/i.test(statement))
     if (/\.(query|execute|exec|unsafe|raw|run|all|\$\w+)$/.test(name))
       return describeSql(statement, args[1] ?? query.values);
   const isWrite = !READING_METHOD.test(name.slice(name.lastIndexOf('.') + 1).replace('$', ''));
-  return { text: `${name}(${args.map(showValue).join(', ')})`, sql: undefined, isPureRead: false, isWrite };
+  return { text: `${name}(${args.map(showValue).join(', ')})`, sql: undefined, isWrite };
 }
 
-function describeSql(statement: string, values: unknown): CallText {
-  const sql = statement.trim().replace(/\s+/g, ' ');
+export function describeSql(statement: string, values: unknown): CallText {
+  const sql = statement.replace(LEADING_COMMENTS, '').trim().replace(/\s+/g, ' ');
   const isSelect = /^(select|with)\b/i.test(sql) && !SQL_CHANGE.test(sql);
   return {
     text: Array.isArray(values) && values.length > 0 ? `${sql} ${showValue(values)}` : sql,
     sql,
-    isPureRead: isSelect && /\bfrom\b/i.test(sql) && !SQL_SIDE_EFFECT.test(sql),
     isWrite: !isSelect && !SQL_CONTROL.test(sql),
   };
 }
@@ -63,7 +62,7 @@ function describeFetch(input: unknown, init: RequestInit | undefined): CallText 
   const method = (init?.method ?? request.method ?? 'GET').toUpperCase();
   const body = typeof init?.body === 'string' ? ` ${init.body}` : '';
   const text = `fetch ${method} ${request.url ?? String(input)}${body}`;
-  return { text, sql: undefined, isPureRead: false, isWrite: method !== 'GET' && method !== 'HEAD' };
+  return { text, sql: undefined, isWrite: method !== 'GET' && method !== 'HEAD' };
 }
 
 interface SqlResult {

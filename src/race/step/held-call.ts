@@ -4,7 +4,7 @@
  * A call with a callback, such as `db.transaction(async (tx) => …)`, is split: the first step ends when the callback is called,
  * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
  */
-import type { Actor, CallStack, Footprint, Step } from '../runtime/actor.ts';
+import type { Access, Actor, CallStack, Step } from '../runtime/actor.ts';
 import type { Stage } from '../runtime/stage.ts';
 import { isThenable } from '../runtime/value-text.ts';
 import { type CallText, changedNothing, describeError, describeResult, isConnection } from './call-text.ts';
@@ -14,7 +14,6 @@ import { type CallText, changedNothing, describeError, describeResult, isConnect
  * database.
  */
 export const STEPS_RESOURCE = 'steps';
-const POOL_RESOURCE = 'connection pool';
 
 const CRASHED = 'the caller has crashed';
 
@@ -22,8 +21,9 @@ export interface CallTerms {
   readonly name: string;
   readonly lane: object;
   readonly text: CallText;
-  /** Whether the call is on a dedicated connection that a pool or transaction handed out. */
-  readonly isOwnConnection: boolean;
+  /** Whether the lane may serve several calls at once. A single database connection doesn't. */
+  readonly isUnordered: boolean;
+  readonly store: Access['store'];
   readonly args: readonly unknown[];
   /** For a lazy query, which only runs when it is awaited: the call stack of the code that built the query earlier. */
   readonly stack?: CallStack | undefined;
@@ -41,6 +41,8 @@ export class HeldCall {
   readonly #terms: CallTerms;
   readonly #stack: CallStack | undefined;
   #step: Step | undefined;
+  #lastStep: Step | undefined;
+  #hasReturned = false;
   #returnsPromise = false;
 
   constructor(stage: Stage, actor: Actor, terms: CallTerms) {
@@ -54,13 +56,16 @@ export class HeldCall {
   }
 
   #hold(name: string, text: string, proceed: (step: Step) => void): void {
-    const { lane, args, text: call } = this.#terms;
+    const { lane, isUnordered, store, args, text: call } = this.#terms;
     this.#actor.hold({
+      kind: 'call',
       lane,
+      isUnordered,
       name,
+      access: () => ({ store }),
       stack: this.#stack,
       isReady: () => true,
-      allows: (fault) => fault === 'lost reply' && call.isWrite && typeof args.at(-1) !== 'function',
+      allows: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
       describe: () => text,
       run: (step) => {
         this.#begin(step);
@@ -71,19 +76,12 @@ export class HeldCall {
 
   #begin(step: Step): void {
     this.#step = step;
+    this.#lastStep = step;
     this.#actor.calls.add(step);
     this.#stage.openCalls++;
-    this.#noteFootprint(step.footprint);
-  }
-
-  #noteFootprint({ reads, writes, intents }: Footprint): void {
-    const { name, text, isOwnConnection } = this.#terms;
-    // BEGIN touches no shared resource, because other connections aren't affected until the transaction's first
-    // statement.
-    if (isOwnConnection && /^(begin|start transaction)\b/i.test(text.sql ?? '')) return;
-    if (/\.(connect|getConnection)$/.test(name)) writes.add(POOL_RESOURCE);
-    else if (text.isPureRead) reads.add(STEPS_RESOURCE);
-    else for (const set of [writes, intents]) set.add(STEPS_RESOURCE);
+    // Even a SELECT may write, through a function or a view, so every call conflicts with every other.
+    step.footprint.writes.add(STEPS_RESOURCE);
+    step.footprint.intents.add(STEPS_RESOURCE);
   }
 
   #end(reply: () => string): void {
@@ -101,12 +99,12 @@ export class HeldCall {
 
   async #invoke(step: Step): Promise<unknown> {
     const { args, text, invoke, onConnection } = this.#terms;
-    const last = args.at(-1);
-    const given =
-      typeof last === 'function' ? [...args.slice(0, -1), this.#wrapCallback(last as Callback)] : args;
+    const callback = findCallback(args);
+    const given = callback === undefined ? args : [...args.slice(0, -1), this.#wrapCallback(callback)];
     try {
       const result = await this.#stage.run({ actor: this.#actor, isInsideCall: true, step }, () => {
         const returned = invoke(given);
+        this.#hasReturned = true;
         this.#returnsPromise = isThenable(returned);
         // A lazy query only starts when `then` is called, so call it here, inside the async context of this step.
         return isThenable(returned)
@@ -125,6 +123,10 @@ export class HeldCall {
       this.#end(() => describeError(error));
       throw error;
     } finally {
+      // For a transaction, the step that ends the call is the one that commits.
+      const last = this.#lastStep;
+      if (last?.isLate && this.#step === undefined && (given === args || this.#returnsPromise))
+        await new Promise<void>((resolve) => this.#stage.replies.deliver(last, resolve));
       // A crashed caller must not continue, so hold its result until the schedule is over.
       if (this.#actor.hasCrashed && this.#actor.isScheduled)
         await new Promise<void>((resolve) => this.#hold('resume', '', () => resolve(this.#end(() => ''))));
@@ -143,6 +145,10 @@ export class HeldCall {
       // locks.
       if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED));
       for (const each of args) if (isConnection(each)) onConnection(each);
+      if (this.#hasReturned && !this.#returnsPromise)
+        return this.#stage.replies.deliver(this.#lastStep, () =>
+          this.#stage.run({ actor }, () => callback(...args)),
+        );
       const writesBefore = actor.writes.length;
       const returned = this.#stage.run({ actor }, () => callback(...args));
       return isThenable(returned) && this.#returnsPromise
@@ -178,3 +184,15 @@ export class HeldCall {
 }
 
 type Callback = (...args: unknown[]) => unknown;
+
+/**
+ * Returns the last argument if it is a callback. A class, such as an ORM's entity, is looked up by identity and must
+ * not be wrapped. A class that was compiled to a plain function can only be told by its capitalised name.
+ */
+export function findCallback(args: readonly unknown[]): Callback | undefined {
+  const last = args.at(-1);
+  if (typeof last !== 'function') return undefined;
+  const prototype = Object.getOwnPropertyDescriptor(last, 'prototype');
+  const isClass = prototype !== undefined && (!prototype.writable || /^[A-Z]/.test(last.name));
+  return isClass ? undefined : (last as Callback);
+}

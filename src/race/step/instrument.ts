@@ -11,7 +11,7 @@ import type { Actor } from '../runtime/actor.ts';
 import type { Stage } from '../runtime/stage.ts';
 import { isPlainObject, isThenable } from '../runtime/value-text.ts';
 import { describeCall } from './call-text.ts';
-import { type CallTerms, HeldCall } from './held-call.ts';
+import { type CallTerms, findCallback, HeldCall } from './held-call.ts';
 
 /**
  * The objects whose async method calls are interleaved. Pass an array, or an object whose keys name them in reports.
@@ -42,6 +42,12 @@ interface PrismaRequest {
 }
 
 export class StepInstruments {
+  /**
+   * Whether the objects that synchronous methods return are instrumented too, as in `db.select().execute()`. This is
+   * turned on only if requests escape otherwise, because it would turn the several queries of an ORM method into one step.
+   */
+  followsBuilders = false;
+  hasTargets = false;
   readonly #stage: Stage;
   readonly #patches: Patches;
   readonly #wrappers = new WeakSet<object>();
@@ -60,6 +66,7 @@ export class StepInstruments {
    */
   instrument(targets: StepTargets): void {
     for (const [key, value] of Object.entries(targets)) {
+      this.hasTargets = true;
       const name = Array.isArray(targets) ? defaultName(value) : key;
       if (typeof value === 'function' && (value === globalThis.fetch || name === 'fetch'))
         this.#wrap(globalThis, 'fetch', { name: '', lane: globalThis });
@@ -159,7 +166,14 @@ export class StepInstruments {
       void this.#instrumentObject(connection, { ...target, isOwnConnection: true }, 1);
     const text = describeCall(call.name, call.args);
     const { lane, isOwnConnection = false } = target;
-    return new HeldCall(this.#stage, actor, { lane, isOwnConnection, text, onConnection, ...call }).promise;
+    return new HeldCall(this.#stage, actor, {
+      lane,
+      isUnordered: !isOwnConnection,
+      store: 'memory',
+      text,
+      onConnection,
+      ...call,
+    }).promise;
   }
 
   /** Calls a method that is not known to be asynchronous, and finds out whether it is. */
@@ -170,16 +184,19 @@ export class StepInstruments {
       this.#asyncMethods.add(name);
     };
     let hasReturned = false;
-    const last = args.at(-1);
+    const last = findCallback(args);
     const callback = (...results: unknown[]): unknown => {
       if (hasReturned) learn();
       return stage.run({ actor }, () => (last as Method)(...results));
     };
     const result = this.#runUnscheduled(() =>
-      invoke(typeof last === 'function' ? [...args.slice(0, -1), callback] : args),
+      invoke(last === undefined ? args : [...args.slice(0, -1), callback]),
     );
     hasReturned = true;
-    if (!isThenable(result)) return result;
+    if (!isThenable(result)) {
+      if (this.followsBuilders && isBuilder(result)) this.#instrumentObject(result, { ...target, name }, 1);
+      return result;
+    }
     if (isEagerPromise(result)) learn();
     else this.#holdThen(result, target, { name, args });
     return result;
@@ -224,6 +241,10 @@ export class StepInstruments {
 }
 
 type Call = Pick<CallTerms, 'name' | 'args' | 'invoke'>;
+
+function isBuilder(value: unknown): value is object {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
 
 /** Whether the value is a native promise. One with a custom `then` may not start its work until `then` is called. */
 function isEagerPromise(value: PromiseLike<unknown>): boolean {

@@ -1,7 +1,7 @@
 /** The default check: results and data must be those of some serial execution, with a few exceptions. */
 import nodeCrypto from 'node:crypto';
 import type { Redis } from 'ioredis';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore, RaceFound } from '../../../src/race.ts';
 
 type Caller = (redis: Redis) => unknown;
@@ -116,12 +116,12 @@ class Secretive {
 it.each<readonly [string, () => unknown]>([
   ['a function', () => () => {}],
   ['an instance of Secretive', () => ({ inner: new Secretive() })],
-])('refuses to compare %s', async (name, result) => {
+])('warns that it cannot compare %s', async (name, result) => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const check = checkThenSet(result, result);
-  await expect(explore({ clients: [check, check] })).rejects.toThrow(
-    `Caller a returns ${name}, which can't be compared`,
-  );
-  expect(await explore({ clients: [check, check], finally: () => {} })).toMatchObject({ isComplete: true });
+  expect(await explore({ clients: [check, check] })).toMatchObject({ isComplete: name === 'a function' });
+  expect(warn.mock.lastCall?.[0]).toContain(`caller a returns ${name}, which can't be compared`);
 });
 
 it('compares outcomes that contain names from the real random generator', async () => {
@@ -136,4 +136,14 @@ it('compares outcomes that contain names from the real random generator', async 
     () => 'seen',
   );
   await expect(explore({ clients: [racy, racy] })).rejects.toBeInstanceOf(RaceFound);
+});
+
+it('reports a TypeError that only an interleaving causes', async () => {
+  const read = async (redis: Redis) =>
+    (await redis.exists('name')) && ((await redis.get('name')) as string).length;
+  const exploration = explore({
+    setup: (redis) => redis.set('name', 'Ada'),
+    clients: [read, (redis) => redis.del('name')],
+  });
+  await expect(exploration).rejects.toThrow('the calls returned [throws TypeError, 1]');
 });

@@ -51,7 +51,7 @@ it('may send transactions, pipelines and scripts, each of which is seen as it ru
     await redis.multi().incr('c').incr('d').exec();
     await redis.eval("return redis.call('INCR', KEYS[1])", 1, 'e');
   };
-  expect(await explore({ clients: [count, count] })).toMatchObject({ isComplete: true });
+  expect(await explore({ clients: [count, count], sharesMemory: false })).toMatchObject({ isComplete: true });
 });
 
 it.each<readonly [string, () => unknown]>([

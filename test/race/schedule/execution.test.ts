@@ -80,7 +80,9 @@ it('lets the holder of a lock go on while another caller spins without sleeping'
     await redis.set('total', Number(await redis.get('total')) + 1);
     await redis.del('lock');
   };
-  expect(await explore({ clients: [count, count], seconds: 60 })).toMatchObject({ isComplete: true });
+  expect(await explore({ clients: [count, count], sharesMemory: false, seconds: 60 })).toMatchObject({
+    isComplete: true,
+  });
 });
 
 it('fires the timer of a module before the next schedule', async () => {

@@ -61,10 +61,10 @@ it('a replica does not have the last write yet', async () => {
   expect(message).toMatch(/^2 +GET name → nil from a lagging replica /m);
 });
 
-it('a pipeline is split only on request', async () => {
+it('a pipeline is split with or without the fault', async () => {
   const log = (name: string) => (redis: Redis) =>
     redis.pipeline().rpush('log', name).rpush('log', name).exec();
   const clients = [log('a'), log('b')];
-  expect(await explore({ clients })).toMatchObject({ isComplete: true });
+  expect(await messageOf(explore({ clients }))).toMatch(/^Race condition/);
   expect(await messageOf(explore({ clients, faults: ['split pipeline'] }))).toMatch(/^Race condition/);
 });

@@ -65,7 +65,8 @@ async function endsOfSearch(programs: readonly Program[]): Promise<ReadonlySet<s
   const { isComplete } = await explore({
     clients: programs.map(asCaller),
     seconds: 60,
-    // Generated programs may share nothing, which is an error unless a fault is named.
+    sharesMemory: false,
+    // Generated programs may share nothing, which causes a warning unless a fault is named.
     faults: ['split pipeline'],
     finally: async (redis: Redis, results) => {
       const data = [await redis.get('x'), await redis.get('y'), await redis.lrange('list', 0, -1)];

@@ -36,7 +36,7 @@ describe('many callers', () => {
 
   it('pass completely if they are the same correct function', async () => {
     const clients = Array(10).fill((redis: Redis) => redis.incr('visits'));
-    expect(await explore({ clients })).toMatchObject({ isComplete: true });
+    expect(await explore({ clients, sharesMemory: false })).toMatchObject({ isComplete: true });
   });
 });
 
@@ -46,6 +46,13 @@ describe('a search that proves nothing', () => {
     await expect(explore({ clients })).rejects.toThrow(
       /^Nothing was checked: no caller writes .* \(caller a uses x; caller b uses y\)/,
     );
+  });
+
+  it('only warns if they share nothing but have an invariant', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const clients = ['x', 'y'].map((key) => (redis: Redis) => redis.incr(key));
+    expect(await explore({ clients, finally: () => true })).toMatchObject({ isComplete: true });
+    expect(warn.mock.lastCall?.[0]).toContain('no caller writes anything that another one uses');
   });
 
   it('fails if the budget allows no interleaving', async () => {
@@ -82,6 +89,50 @@ describe('a budget in schedules', () => {
       schedules: 30,
     }).catch((error) => error);
     expect(found.order).toMatch(/^[ab]{36}$/);
+  });
+});
+
+describe('shared variables', () => {
+  it('are explored across a step on an unrelated key', async () => {
+    let current = '';
+    const whoAmI = (user: string) => async (redis: Redis) => {
+      current = user;
+      await redis.get(`profile:${user}`);
+      return current;
+    };
+    await expect(explore({ clients: [whoAmI('ann'), whoAmI('bob')] })).rejects.toBeInstanceOf(RaceFound);
+  });
+
+  let cached: string | null | undefined;
+  const read = async (redis: Redis) => void (cached = await redis.get('price'));
+  const write = async (redis: Redis) => {
+    await redis.set('price', 12);
+    cached = undefined;
+  };
+  const cache = {
+    setup: (redis: Redis) => redis.set('price', 10),
+    clients: [read, write],
+    finally: () => cached !== '10',
+  };
+
+  it('can be filled by a late reply, which the replay code records', async () => {
+    const found: RaceFound = await explore(cache).catch((error) => error);
+    expect(found.message).toMatch(
+      /GET price → 10, but the reply is late.*\n.*SET price 12.*\n.*late reply to GET price → 10/,
+    );
+    await expect(explore({ ...cache, schedule: found.schedule })).rejects.toBeInstanceOf(RaceFound);
+  });
+
+  it('get the replies of one connection in order', async () => {
+    expect(await explore({ ...cache, sharesClient: true })).toMatchObject({ isComplete: true });
+  });
+
+  it('make the search incomplete if there are too many orders, without using up the budget', async () => {
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const clients = Array(10).fill((redis: Redis) => redis.incr('visits'));
+    const { isComplete, summary, tried } = await explore({ clients, schedules: 1_000 });
+    expect([isComplete, tried < 100]).toEqual([false, true]);
+    expect(summary).toMatch(/shared variables only .* set `sharesMemory: false`/);
   });
 });
 

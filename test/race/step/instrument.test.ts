@@ -165,3 +165,21 @@ it('loses the reply of a call, which has run all the same', async () => {
   });
   expect(await messageOf(exploration)).toContain('db.add() → done, but the reply is lost');
 });
+
+it('passes a class on unchanged, although it is the last argument', async () => {
+  class Item {}
+  const db = {
+    knows: (entity: unknown) => entity === Item,
+    find: async (entity: unknown) => entity === Item,
+  };
+  const find = async () => db.knows(Item) && (await db.find(Item));
+  await explore({ steps: { db }, clients: [find], finally: (_, results) => expect(results).toEqual([true]) });
+});
+
+it('reorders the calls in a `Promise.all`', async () => {
+  const db = { write: async (value: number) => write(value) };
+  const clients = [() => Promise.all([db.write(1), db.write(2)])];
+  expect(await messageOf(explore({ steps: { db }, clients, finally: () => row === 2 }))).toContain(
+    'TIDELOCK_ORDER=a2a ',
+  );
+});

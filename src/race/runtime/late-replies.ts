@@ -1,0 +1,79 @@
+/**
+ * Holds back the replies of late steps. Running a command and delivering its reply are separate events: in between,
+ * another connection can change the data and get its own reply first. Replies on one connection keep their order.
+ */
+import type { Access, Actor, Operation, Step } from './actor.ts';
+
+interface HeldReply {
+  readonly connection: object;
+  readonly actor: Actor;
+  readonly operation: Operation;
+  readonly send: () => void;
+}
+
+/** Returns an object that is the same for operations whose replies can't overtake each other. */
+export function connectionOf(operation: Operation): object {
+  return operation.isUnordered ? operation : operation.lane;
+}
+
+/** Whether the order of two operations on servers can matter. */
+export function mayConflict(one: Access | undefined, other: Access | undefined): boolean {
+  if (one === undefined || other === undefined) return false;
+  if (one.store !== other.store) return one.store === 'memory' || other.store === 'memory';
+  if (one.isRead && other.isRead) return false;
+  const { keys } = other;
+  return one.keys === undefined || keys === undefined || one.keys.some((key) => keys.includes(key));
+}
+
+export class LateReplies {
+  #held: HeldReply[] = [];
+
+  get isEmpty(): boolean {
+    return this.#held.length === 0;
+  }
+
+  /** Whether an operation's reply would have to wait behind a late one. */
+  isBehind(operation: Operation): boolean {
+    return this.#held.some(({ connection }) => connection === connectionOf(operation));
+  }
+
+  /** Calls `send` now or, if the step is late, when the scheduler picks the reply. */
+  deliver(step: Step | undefined, send: () => void): void {
+    const request = step?.operations[0];
+    if (!step?.isLate || request === undefined || !isUnderWay(step.actor)) {
+      send();
+      return;
+    }
+    const connection = connectionOf(request);
+    const operation: Operation = {
+      kind: 'reply',
+      lane: {},
+      name: `reply to ${request.name}`,
+      stack: request.stack,
+      access: () => undefined,
+      isReady: () => this.#held.find((each) => each.connection === connection) === held,
+      allows: () => false,
+      describe: () => `late reply to ${request.describe()}`,
+      run: (own) => {
+        own.reply = step.reply;
+        this.#held = this.#held.filter((each) => each !== held);
+        send();
+      },
+    };
+    const held = { connection, actor: step.actor, operation, send };
+    this.#held.push(held);
+    step.actor.hold(operation);
+  }
+
+  /** Delivers all replies, when a schedule is cut short. */
+  flush(): void {
+    for (const { actor, operation, send } of this.#held.splice(0)) {
+      actor.withdraw([operation]);
+      send();
+    }
+  }
+}
+
+function isUnderWay({ isScheduled, hasCrashed, isRetired }: Actor): boolean {
+  return isScheduled && !hasCrashed && !isRetired;
+}

@@ -1,0 +1,91 @@
+/**
+ * Lists the steps that a caller can take, including those with a late reply.
+ *
+ * Most late replies change nothing. A command on a server commutes with all code of the callers, so it can be postponed
+ * until just before its reply, unless a conflicting command of another connection runs in between. Every schedule is
+ * therefore equivalent to one in which late steps come in an unbroken series that ends with a prompt, conflicting step.
+ * Only those schedules are offered.
+ */
+import type { Access, Actor, Operation } from '../runtime/actor.ts';
+import { connectionOf, type LateReplies, mayConflict } from '../runtime/late-replies.ts';
+import type { Move } from './move.ts';
+
+/**
+ * What a search assumes about the callers' variables. If they are `shared`, any two pieces of the callers' code may
+ * affect each other. If they are `separate`, only those of one caller may. `ignored` assumes neither, and so can find
+ * races but not rule them out.
+ */
+export type Memory = 'shared' | 'separate' | 'ignored';
+
+export type StepMove = Extract<Move, { kind: 'step' }>;
+
+export class StepChoices {
+  readonly #actors: readonly Actor[];
+  readonly #replies: LateReplies;
+  readonly #memory: Memory;
+  /** The operations of the current series of late steps. */
+  #series: (Access | undefined)[] = [];
+
+  constructor(actors: readonly Actor[], replies: LateReplies, memory: Memory) {
+    this.#actors = actors;
+    this.#replies = replies;
+    this.#memory = memory;
+  }
+
+  /** Returns the steps without a fault. */
+  of(actor: Actor): readonly StepMove[] {
+    return actor.ready.flatMap((operation, choice): StepMove[] => {
+      const step = { kind: 'step', caller: actor.index, choice } as const;
+      return [
+        ...(this.#replies.isBehind(operation) ? [] : [step]),
+        ...(this.#mayBeLate(actor, operation) ? [{ ...step, isLate: true }] : []),
+      ];
+    });
+  }
+
+  /** Call this before each move. */
+  observe(move: Move): void {
+    const access = move.kind === 'step' && move.isLate ? this.#operationOf(move).access() : undefined;
+    const isOnServer = access !== undefined && access.store !== 'memory' && this.#memory === 'shared';
+    this.#series = isOnServer ? [...this.#series, access] : [];
+  }
+
+  /** Returns those of `steps` that continue or end a series of late steps. Empty if there is no such series. */
+  continueSeries(steps: readonly StepMove[]): readonly StepMove[] {
+    if (this.#series.length === 0) return [];
+    return steps.filter(
+      (move) =>
+        move.isLate || this.#series.some((late) => mayConflict(late, this.#operationOf(move).access())),
+    );
+  }
+
+  #operationOf({ caller, choice }: StepMove): Operation {
+    return this.#actors[caller]?.ready[choice] as Operation;
+  }
+
+  #mayBeLate(actor: Actor, operation: Operation): boolean {
+    const access = this.#memory === 'ignored' ? undefined : operation.access();
+    if (access === undefined) return false;
+    const isElsewhere = (other: Operation) => connectionOf(other) !== connectionOf(operation);
+    // Without shared memory, a reply can only be overtaken by that of a request which the caller has sent with it.
+    if (this.#memory === 'separate')
+      return (
+        this.#replies.isBehind(operation) ||
+        (!isListening(operation) && actor.pending.some((other) => isElsewhere(other) && !isListening(other)))
+      );
+    const isBusy = actor.pending.some(isElsewhere) || actor.blocked.size + actor.calls.size > 0;
+    const others = this.#actors.filter((each) => each !== actor && !each.hasCrashed);
+    if (access.store === 'memory') return isBusy || others.some((each) => !each.isFinished);
+    // The operations behind this one count too, because they can't run before it.
+    const pending = [actor, ...others].flatMap((each) => each.pending);
+    const elsewhere = pending.filter(isElsewhere);
+    return pending.some(
+      (own) => !isElsewhere(own) && elsewhere.some((other) => mayConflict(own.access(), other.access())),
+    );
+  }
+}
+
+/** Whether an operation is a blocking Redis command or a subscription. */
+function isListening(operation: Operation): boolean {
+  return operation.kind === 'command' && operation.access()?.store === 'memory';
+}

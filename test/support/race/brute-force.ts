@@ -1,0 +1,253 @@
+/**
+ * Checks the race explorer against brute force. Small programs use Redis, a table and a variable. A model, which shares
+ * no code with the explorer, runs every interleaving of their events: a caller starts, a request runs, a reply arrives.
+ */
+import assert from 'node:assert';
+import fc from 'fast-check';
+import { Redis } from 'ioredis';
+import { Engine } from '../../../src/index.ts';
+import { type ExploreOptions, explore, RaceFound } from '../../../src/race.ts';
+
+const VERBS = ['get', 'set', 'incr'] as const;
+const PLACES = ['x', 'y', 'row'] as const;
+const CODES = ['nothing', 'load', 'store', 'add'] as const;
+
+type Place = (typeof PLACES)[number];
+/** What a caller's code does with the variable, when it starts or has received a reply. */
+type Code = (typeof CODES)[number];
+
+interface Request {
+  readonly verb: (typeof VERBS)[number];
+  readonly place: Place;
+  readonly code: Code;
+}
+
+interface Caller {
+  readonly code: Code;
+  /** The requests of one statement are sent together, with `Promise.all`. */
+  readonly statements: readonly (readonly Request[])[];
+}
+
+export interface Program {
+  readonly callers: readonly Caller[];
+  /** If false, each caller has its own variable. */
+  readonly sharesMemory: boolean;
+  readonly hasOneConnection: boolean;
+  readonly usesDefaultCheck: boolean;
+}
+
+const code = fc.constantFrom(...CODES);
+const request = fc.record({ verb: fc.constantFrom(...VERBS), place: fc.constantFrom('x', ...PLACES), code });
+const statement = fc.oneof(
+  { weight: 4, arbitrary: fc.tuple(request) },
+  { weight: 1, arbitrary: fc.tuple(request, request) },
+);
+const caller = fc.record({ code, statements: fc.array(statement, { minLength: 1, maxLength: 3 }) });
+
+/** Generates programs with two or three callers, and up to `maxRequests` requests in all. */
+export function programs(maxRequests: number): fc.Arbitrary<Program> {
+  const callers = fc.oneof(
+    { weight: 30, arbitrary: fc.tuple(caller, caller) },
+    { weight: 10, arbitrary: fc.tuple(caller, caller, caller) },
+  );
+  return fc.record({
+    callers: callers.filter(
+      (all) => all.flatMap(({ statements }) => statements.flat()).length <= maxRequests,
+    ),
+    sharesMemory: fc.boolean(),
+    hasOneConnection: fc.boolean(),
+    usesDefaultCheck: fc.boolean(),
+  });
+}
+
+/** The callers' memory. The model and the real callers both use it. */
+interface Memory {
+  readonly variables: number[];
+  /** Everything that each caller has seen. This is also its result. */
+  readonly seen: number[][];
+}
+
+const createMemory = ({ callers }: Program): Memory => ({
+  variables: callers.map(() => 0),
+  seen: callers.map(() => []),
+});
+const valueToWrite = ({ seen }: Memory, index: number) => (seen[index]?.at(-1) ?? 0) + 10 * (index + 1);
+
+function runCode(program: Program, memory: Memory, index: number, code: Code, reply?: number): void {
+  const [seen, slot] = [memory.seen[index] as number[], program.sharesMemory ? 0 : index];
+  if (reply !== undefined) seen.push(reply);
+  if (code === 'load') seen.push(memory.variables[slot] as number);
+  if (code === 'store') memory.variables[slot] = valueToWrite(memory, index);
+  if (code === 'add') memory.variables[slot] = (memory.variables[slot] as number) + 1;
+}
+
+interface InFlight extends Request {
+  readonly index: number;
+  readonly value: number;
+  readonly reply?: number;
+}
+
+interface State {
+  readonly memory: Memory;
+  readonly data: Record<Place, number>;
+  readonly rowWrites: string[];
+  /** For each caller, the number of statements that it has sent, or -1 before it starts. */
+  readonly sent: number[];
+  readonly waiting: InFlight[];
+  readonly answered: InFlight[];
+}
+
+/** The default check sees the writes to a mock, but neither its contents nor any variable. */
+function describeEnd(
+  program: Program,
+  { memory, data, rowWrites }: Pick<State, 'memory' | 'data' | 'rowWrites'>,
+): string {
+  const rest = program.usesDefaultCheck ? rowWrites.toSorted() : [data.row, memory.variables];
+  return JSON.stringify([memory.seen, data.x, data.y, rest]);
+}
+
+function listEvents(
+  program: Program,
+  state: State,
+): readonly (readonly [index: number, apply: (next: State) => void])[] {
+  const continueCaller = (next: State, index: number) => {
+    if ([...next.waiting, ...next.answered].some((each) => each.index === index)) return;
+    const sent = Math.max(0, next.sent[index] as number);
+    const value = valueToWrite(next.memory, index);
+    next.waiting.push(
+      ...(program.callers[index]?.statements[sent] ?? []).map((each) => ({ ...each, index, value })),
+    );
+    next.sent[index] = sent + 1;
+  };
+  const start = (index: number) => (next: State) => {
+    runCode(program, next.memory, index, program.callers[index]?.code as Code);
+    continueCaller(next, index);
+  };
+  const run = (at: number) => (next: State) => {
+    const [own] = next.waiting.splice(at, 1) as [InFlight];
+    if (own.verb !== 'get') next.data[own.place] = own.verb === 'set' ? own.value : next.data[own.place] + 1;
+    if (own.verb !== 'get' && own.place === 'row')
+      next.rowWrites.push(own.verb === 'set' ? `set ${own.value}` : 'incr');
+    next.answered.push({ ...own, reply: own.verb === 'set' ? 0 : next.data[own.place] });
+  };
+  const deliver = (at: number) => (next: State) => {
+    const [own] = next.answered.splice(at, 1) as [InFlight];
+    runCode(program, next.memory, own.index, own.code, own.reply);
+    continueCaller(next, own.index);
+  };
+  /** Redis requests wait for earlier ones on their connection. Requests to the table don't. */
+  const isFirst = (queue: readonly InFlight[], at: number, isAcrossCallers: boolean) =>
+    queue[at]?.place === 'row' ||
+    !queue
+      .slice(0, at)
+      .some(({ place, index }) => place !== 'row' && (isAcrossCallers || index === queue[at]?.index));
+  const { sent, waiting, answered } = state;
+  return [
+    ...sent.flatMap((count, index) => (count < 0 ? [[index, start(index)] as const] : [])),
+    ...waiting.flatMap(({ index }, at) => (isFirst(waiting, at, false) ? [[index, run(at)] as const] : [])),
+    ...answered.flatMap(({ index }, at) =>
+      isFirst(answered, at, program.hasOneConnection) ? [[index, deliver(at)] as const] : [],
+    ),
+  ];
+}
+
+function findAllEnds(program: Program, { isSerial }: { isSerial: boolean }): ReadonlySet<string> {
+  const [ends, visited] = [new Set<string>(), new Set<string>()];
+  const visit = (text: string): void => {
+    if (visited.has(text)) return;
+    visited.add(text);
+    const state: State = JSON.parse(text);
+    const events = listEvents(program, state);
+    if (events.length === 0) ends.add(describeEnd(program, state));
+    const busy = isSerial ? (state.waiting[0] ?? state.answered[0])?.index : undefined;
+    for (const [, apply] of events.filter(([index]) => index === (busy ?? index))) {
+      const next: State = JSON.parse(text);
+      apply(next);
+      visit(JSON.stringify(next));
+    }
+  };
+  const sent = program.callers.map(() => -1);
+  const first: State = {
+    memory: createMemory(program),
+    data: { x: 0, y: 0, row: 0 },
+    rowWrites: [],
+    sent,
+    waiting: [],
+    answered: [],
+  };
+  visit(JSON.stringify(first));
+  return ends;
+}
+
+/** Turns a program into options for `explore`, whose `finally` adds each outcome to `ends`. */
+function toOptions(program: Program, connections: readonly Redis[], ends: Set<string>): ExploreOptions {
+  let [memory, row] = [createMemory(program), 0];
+  const table = {
+    get: async () => row,
+    set: async (value: number) => void (row = value),
+    incr: async () => ++row,
+  };
+  const [first] = connections as [Redis];
+  const send = async (index: number, { verb, place, code }: Request, value: number) => {
+    const redis = connections[program.hasOneConnection ? 0 : index] as Redis;
+    const args = (verb === 'set' ? [value] : []) as [number];
+    const reply = await (place === 'row' ? table[verb](...args) : redis.call(verb, place, ...args));
+    runCode(program, memory, index, code, Number(reply) || 0);
+  };
+  const recordEnd = async () => {
+    const [x, y] = (await first.mget('x', 'y')).map(Number) as [number, number];
+    ends.add(describeEnd(program, { memory, data: { x, y, row }, rowWrites: [] }));
+  };
+  return {
+    steps: { table },
+    sharesMemory: program.sharesMemory,
+    setup: () => void ([memory, row] = [createMemory(program), 0]),
+    clients: program.callers.map(({ code, statements }, index) => async () => {
+      runCode(program, memory, index, code);
+      for (const requests of statements) {
+        const value = valueToWrite(memory, index);
+        await Promise.all(requests.map((each) => send(index, each, value)));
+      }
+      return memory.seen[index];
+    }),
+    ...(!program.usesDefaultCheck && { finally: recordEnd }),
+  };
+}
+
+/** Creates one client for each caller. */
+export function createConnections(): readonly Redis[] {
+  const options = new Engine().ioredis();
+  return [0, 1, 2].map(() => new Redis({ ...options, lazyConnect: true }));
+}
+
+export type Verdict = 'race' | 'complete' | 'incomplete' | 'nothing to check';
+
+/**
+ * With the default check, a complete search must pass only if every outcome is a serial one, and a race must be real.
+ * With `finally`, it must see exactly the outcomes of the model.
+ */
+export async function compareWithBruteForce(
+  program: Program,
+  connections: readonly Redis[],
+  schedules: number,
+): Promise<Verdict> {
+  const seen = new Set<string>();
+  const verdict = await explore({ ...toOptions(program, connections, seen), schedules }).then(
+    ({ isComplete }): Verdict => (isComplete ? 'complete' : 'incomplete'),
+    (error: Error) => {
+      if (error instanceof RaceFound) return 'race';
+      if (error.message.startsWith('Nothing was checked')) return 'nothing to check';
+      throw error;
+    },
+  );
+  const all = findAllEnds(program, { isSerial: false });
+  if (!program.usesDefaultCheck) {
+    const expected = verdict === 'complete' ? all : [...all].filter((end) => seen.has(end));
+    assert.deepStrictEqual([...seen].sort(), [...expected].sort());
+  } else if (verdict === 'race' || verdict === 'complete')
+    assert.strictEqual(
+      verdict,
+      all.size > findAllEnds(program, { isSerial: true }).size ? 'race' : 'complete',
+    );
+  return verdict;
+}
