@@ -26,9 +26,23 @@ for (const [name, step] of Object.entries(CASES)) {
   let bestMs = Number.POSITIVE_INFINITY;
   for (let round = 0; round < ROUNDS; round++) {
     const before = process.cpuUsage();
-    const { tried } = await explore({ steps: { store }, clients: [caller(), caller()], schedules: 1_000 });
+    const { tried } = await explore({
+      steps: { store },
+      clients: [caller(), caller()],
+      sharesMemory: false,
+      schedules: 1_000,
+    });
     const { user, system } = process.cpuUsage(before);
     bestMs = Math.min(bestMs, (user + system) / 1000 / tried);
   }
   console.log(`${name.padEnd(40)} ${bestMs.toFixed(2)} ms of CPU time per schedule`);
 }
+
+// With shared variables, the same two callers on one client have 924 more schedules.
+const counting = () => () => fiveTimes(() => shared.incr('total'));
+const startedAt = performance.now();
+const { tried, isComplete } = await explore({ clients: [counting(), counting()], seconds: 60 });
+const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
+console.log(
+  `${isComplete ? 'a complete' : 'an incomplete'} search with shared variables: ${tried} schedules in ${seconds} s`,
+);

@@ -283,6 +283,7 @@ export const PARTS: Parts = {
     'keyspace/usage/lfu.ts': ['core/key/keyspace.ts', 'core/run/executor.ts'],
     'core/memory/eviction.ts': ['core/memory/memory-limits.ts'],
   },
+  'race-report': { 'race/redis/lock-text.ts': ['race/redis/request-text.ts'] },
   // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
   'race-modules': { 'race/load/fresh-module.ts': ['race/explore.ts'] },
   replication: { [REPLICATION]: [ENVIRONMENT] },

@@ -63,7 +63,6 @@ const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
 const readWhileUpdating = (path: string) =>
   explore({
-    steps: { db },
     setup: () => db.query('UPDATE products SET price = 10'),
     clients: [() => fetch(`${origin}${path}`), () => fetch(`${origin}${path}/12`, { method: 'PUT' })],
     sharesMemory: false,

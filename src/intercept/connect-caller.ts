@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { mainGlobal } from './base/realm.ts';
-import { REDIS_LIBRARIES } from './redis/libraries.ts';
+import { CLIENT_LIBRARIES } from './redis/libraries.ts';
 
 /**
  * The kind of code that opens a socket. `trusted` means Node itself (for example `http.get`) or tidelock (for example
@@ -27,7 +27,7 @@ export function identifyCaller(hook: CallableFunction): Caller {
   for (const frame of frames) {
     const file = fileOf(frame);
     const name = frame.getFunctionName() ?? '';
-    if (REDIS_LIBRARIES.some((library) => library.connectsIn(file, name))) return 'redis-client';
+    if (CLIENT_LIBRARIES.some((library) => library.connectsIn(file, name))) return 'redis-client';
     if (CALLING_FILE.test(file)) break;
   }
   const file = fileOf(frames[0]);

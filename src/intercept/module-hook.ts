@@ -7,13 +7,14 @@
 import { existsSync } from 'node:fs';
 import Module from 'node:module';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { findInstalledCopies } from './base/installed-copies.ts';
-import type { JestModules } from './base/jest-modules.ts';
+import { findJest, type JestModules } from './base/jest-modules.ts';
 import type { Exports, Library, LibraryModule } from './base/library.ts';
 import type { Patches } from './base/patches.ts';
 import { oncePerProcess } from './base/realm.ts';
 import type { AddressRouter } from './base/router.ts';
-import { REDIS_LIBRARIES } from './redis/libraries.ts';
+import { CLIENT_LIBRARIES } from './redis/libraries.ts';
 
 /** A CommonJS module; `_compile` runs its code, also when an ES module imports it. */
 interface NodeModule {
@@ -44,7 +45,7 @@ function findModule<Router>(
  * when it has finished.
  */
 function redirectOnce(file: string, exported: () => Exports, router: AddressRouter): void {
-  const redirect = findModule(REDIS_LIBRARIES, file)?.redirect;
+  const redirect = findModule(CLIENT_LIBRARIES, file)?.redirect;
   if (redirect === undefined || exported().default === undefined || PATCHED in exported()) return;
   Object.defineProperty(exported(), PATCHED, { value: true });
   redirect(exported() as { default: object }, router);
@@ -54,7 +55,7 @@ function redirectOnce(file: string, exported: () => Exports, router: AddressRout
 export function findLoadedLibrary(): string | undefined {
   const { cache } = Module.createRequire(import.meta.url);
   return Object.keys(cache).find(
-    (file) => cache[file]?.loaded && findModule(REDIS_LIBRARIES, file)?.redirect,
+    (file) => cache[file]?.loaded && findModule(CLIENT_LIBRARIES, file)?.redirect,
   );
 }
 
@@ -73,7 +74,7 @@ export function redirectLibraries(router: AddressRouter): void {
 export function redirectLibrariesInJest(router: AddressRouter, jest: JestModules): void {
   const ownFile = Module.createRequire(import.meta.url).resolve('tidelock/package.json');
   const files = oncePerProcess(`files to redirect for ${ownFile}`, () =>
-    findInstalledFiles(REDIS_LIBRARIES, [dirname(ownFile)], ({ redirect }) => redirect !== undefined),
+    findInstalledFiles(CLIENT_LIBRARIES, [dirname(ownFile)], ({ redirect }) => redirect !== undefined),
   );
   for (const file of files)
     jest.mock(file, () => {
@@ -97,6 +98,15 @@ function findInstalledFiles<Router>(
     .filter((file) => findModule(wanted, file) !== undefined && existsSync(file));
 }
 
+/** Imports a file with Node's own `import()`. The build turns an `import()` in this file into `require`. */
+function importNatively(file: string): Promise<Exports> {
+  const importer = new Module(file) as unknown as NodeModule & {
+    readonly exports: (url: string) => Promise<Exports>;
+  };
+  importer._compile('module.exports = (url) => import(url)', join(dirname(file), 'tidelock-import.cjs'));
+  return importer.exports(pathToFileURL(file).href);
+}
+
 /** Makes the commands or queries of loaded libraries wait for a router, until `patches` is undone. */
 export class LibraryHooks<Router> {
   readonly #libraries: readonly Library<Router>[];
@@ -108,6 +118,30 @@ export class LibraryHooks<Router> {
     this.#libraries = libraries;
     this.#router = router;
     this.#patches = patches;
+  }
+
+  /**
+   * Hooks the libraries that are ES modules. Node doesn't reveal which of those are loaded, so this imports every copy
+   * that is installed.
+   * @param starts directories whose packages are searched, besides the working directory
+   */
+  async hookEsModules(starts: readonly string[]): Promise<void> {
+    // Jest loads its own copies, from their CommonJS builds.
+    if (findJest() !== undefined) return;
+    const files = oncePerProcess(`ES modules for ${process.cwd()} ${starts}`, () =>
+      findInstalledFiles(this.#libraries, starts, ({ isEsModule }) => isEsModule === true),
+    );
+    for (const file of files) {
+      // A copy that can't be loaded can't be in use either.
+      const exports = await importNatively(file).catch(() => undefined);
+      this.#seen.add(file);
+      if (exports !== undefined)
+        findModule(this.#libraries, file)?.hold?.(
+          { exports, sibling: () => undefined },
+          this.#router,
+          this.#patches,
+        );
+    }
   }
 
   /**

@@ -1,4 +1,5 @@
 /** `explore`: runs concurrent callers in every interleaving, and rejects with the simplest one that fails. */
+import { dirname } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { RedisClientType } from 'redis';
 import { environment, explainMisfit, readOrderVariable, replayCommand } from './environment.ts';
@@ -9,7 +10,7 @@ import { drawSchedule } from './report/picture.ts';
 import { describeRun, RaceFound } from './report/race-found.ts';
 import { buildTable } from './report/row.ts';
 import { printTable } from './report/table-text.ts';
-import { findCallSite, type SourceMapper } from './runtime/source-line.ts';
+import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/source-line.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
 import { formatCode, parseCode } from './schedule/replay-code.ts';
@@ -48,7 +49,7 @@ type Without<Name extends string> = { readonly [Key in Name]?: undefined };
 
 /**
  * Finds race conditions. Runs your callers repeatedly against an embedded Redis, in every interleaving of their Redis
- * commands and their calls to the objects in `steps`.
+ * commands, database queries and calls to the objects in `steps`.
  *
  * By default, the outcome of each interleaving must be one that is also possible when the callers run one at a time. To
  * check your own invariants instead, pass `finally` or `always`.
@@ -111,7 +112,16 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
   const loader = load === undefined ? undefined : new ModuleLoader(load, environment());
   const mapper: SourceMapper = (frame) => loader?.mapToSource(frame);
   const hasReplica = faults.includes('lag') || schedule?.includes('~') === true;
-  const sandbox = await Sandbox.open({ hasReplica, sharesClient, environment: environment() });
+  const sandbox = await Sandbox.open({
+    hasReplica,
+    sharesClient,
+    environment: environment(),
+    restoresDatabase: options.restoreDatabase === true,
+    directories: parseFrames(stack)
+      .filter(isUserFrame)
+      .slice(0, 1)
+      .map(({ file }) => dirname(file)),
+  });
   try {
     // Under Jest, `prepare` loads the application's modules. Do that inside the sandbox, so that their clients can't
     // connect to a real server.
@@ -142,9 +152,8 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     if (!isComplete || doubts.length > 0) {
       const place = findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test';
       const remarks = [...gaps, ...doubts].join('. Also, ');
-      console.warn(
-        `explore() at ${place} found no race, but ${isComplete ? '' : 'the search is incomplete: '}${remarks}.`,
-      );
+      const verdict = isComplete ? 'found no race, but' : 'found no race, but the search is incomplete:';
+      console.warn(`explore() at ${place} ${verdict} ${remarks}.`);
     }
     return { ...counts, isComplete, summary: isComplete ? 'all orders' : gaps.join('. Also, ') };
   } finally {
@@ -172,7 +181,7 @@ function createRaceFound(run: Run, { options, runner, stack, mapper, tried }: Re
   const table = buildTable(run, names, mapper);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
   const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
-  const cause = problem.kind === 'invariant' ? problem.error : undefined;
+  const cause = 'error' in problem ? problem.error : undefined;
   const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
   // Use the stack of the `explore` call, so that test runners point at the test instead of this file.
   found.stack = stack.replace(/^.*/, () => `${found.name}: ${found.message}`);

@@ -30,16 +30,17 @@ export interface ExploreOptions<Client = Untyped> {
    */
   readonly background?: readonly ((redis: Client, second: Untyped) => unknown)[];
   /**
-   * Other shared resources whose async calls should be interleaved too: a `pg` pool, PGlite, Prisma, Drizzle, `fetch`,
-   * or any object with async methods. If `setup` creates them, pass a function that returns them.
+   * Other shared resources whose async calls should be interleaved too: `fetch`, a mock, or any object with async
+   * methods. If `setup` creates them, pass a function that returns them. Databases that use `pg`, postgres.js, PGlite,
+   * mysql2, mongodb or better-sqlite3 don't need to be listed.
    *
    * @defaultValue `[]`
    *
    * @example
    * ```ts
    * await explore({
-   *   steps: { db, mailer },
-   *   setup: resetDatabase,
+   *   steps: { mailer },
+   *   setup: () => mailer.send.mockClear(),
    *   clients: [() => signUp('ada'), () => signUp('ada')],
    * });
    * ```
@@ -47,6 +48,14 @@ export interface ExploreOptions<Client = Untyped> {
   readonly steps?: StepTargets | (() => StepTargets);
   /** Runs before every schedule, when Redis is empty. Seed the data here, and reset your database and mocks. */
   readonly setup?: (redis: Client) => unknown;
+  /**
+   * Remembers the rows of every database that the test uses, before its first query. They are restored before each
+   * schedule's `setup`, and when the search ends. This overwrites whatever else has been written meanwhile, so use a
+   * database that only this test uses.
+   *
+   * @defaultValue `false`: `explore` only reads your database
+   */
+  readonly restoreDatabase?: boolean;
   /**
    * An invariant that is checked at the end of every schedule. It fails if it throws or returns `false`. `results`
    * contains each caller's return value, or `undefined` if the caller threw.
@@ -151,6 +160,7 @@ const NAMES = optionNames<ExploreOptions>({
   background: true,
   steps: true,
   setup: true,
+  restoreDatabase: true,
   finally: true,
   always: true,
   refused: true,
@@ -198,8 +208,9 @@ export function checkExploreOptions(options: ExploreOptions): void {
   for (const name of ['setup', 'finally', 'always', 'refused'] as const)
     if (options[name] !== undefined && !isFunction(options[name]))
       throw new TypeError(`${name} must be a function`);
-  if (options.sharesMemory !== undefined && typeof options.sharesMemory !== 'boolean')
-    throw new TypeError('sharesMemory must be true or false');
+  for (const name of ['sharesMemory', 'restoreDatabase'] as const)
+    if (options[name] !== undefined && typeof options[name] !== 'boolean')
+      throw new TypeError(`${name} must be true or false`);
   if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
     throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))

@@ -53,6 +53,7 @@ export function createScenario(
     ],
     twins: clients.map((code) => clients.indexOf(code)),
     sharesMemory: options.sharesMemory ?? loader === undefined,
+    hasSetup: setup !== undefined,
     faults: options.faults ?? [],
     isOneProcess: options.sharesClient === true,
     refused,

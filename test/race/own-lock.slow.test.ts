@@ -1,6 +1,7 @@
 /** The locks of this package, of every kind, hold in every interleaving of their callers' commands. */
 import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
+import { Engine } from '../../src/index.ts';
 import { type ExploreOptions, explore } from '../../src/race.ts';
 import { type LockOptions, Redlock } from '../../src/redlock.ts';
 
@@ -66,4 +67,21 @@ it('a lock that the application has created beforehand uses virtual time', async
   expect(await explore({ clients: [slowCount, slowCount], seconds: 100 })).toMatchObject({
     isComplete: true,
   });
+});
+
+it('completes for three callers of one Redlock, and names their steps', async () => {
+  const redis = new Redis({ ...new Engine().ioredis(), lazyConnect: true });
+  const locks = new Redlock([redis]);
+  const clients = Array(3).fill(() => locks.using('orders:42', () => redis.incr('total')));
+  expect(await explore({ clients, seconds: 100 })).toMatchObject({ isComplete: true });
+  await expect(explore({ clients, finally: () => false })).rejects.toThrow(
+    /acquire orders:42 →.*release orders:42 →/s,
+  );
+});
+
+it('treats a `tryUsing` that did not run as a refusal', async () => {
+  const job = (redis: Redis) => new Redlock([redis]).tryUsing('cleanup', () => redis.incr('runs'));
+  expect(
+    await explore({ setup: begin, clients: [job, job], sharesMemory: false, seconds: 100 }),
+  ).toMatchObject({ isComplete: true });
 });

@@ -25,6 +25,7 @@ const OPTIONS = [
   'client',
   'sharesClient',
   'sharesMemory',
+  'restoreDatabase',
   'faults',
 ] as const;
 

@@ -4,4 +4,4 @@ import { IOREDIS } from './ioredis.ts';
 import { LEGACY_NODE_REDIS } from './legacy-node-redis.ts';
 import { NODE_REDIS } from './node-redis.ts';
 
-export const REDIS_LIBRARIES: readonly RedisLibrary[] = [IOREDIS, NODE_REDIS, LEGACY_NODE_REDIS];
+export const CLIENT_LIBRARIES: readonly RedisLibrary[] = [IOREDIS, NODE_REDIS, LEGACY_NODE_REDIS];

@@ -1,10 +1,12 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
 import { isError } from '../../base/error.ts';
+import type { RowChange } from '../database/row-changes.ts';
 import { type FinalData, readFinalData } from '../redis/final-data.ts';
-import type { RedisServer } from '../redis/server.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
+import type { Sandbox } from '../schedule/sandbox.ts';
 import type { CallResult } from './call-result.ts';
+import { maskTimestamps } from './timestamps.ts';
 
 export interface Outcome {
   /**
@@ -17,6 +19,7 @@ export interface Outcome {
    */
   readonly refusals: readonly boolean[];
   readonly data: FinalData;
+  readonly rows: readonly RowChange[];
   /** The calls to objects in the `steps` option that changed something, sorted. */
   readonly writes: readonly string[];
   readonly hasCrash: boolean;
@@ -24,13 +27,18 @@ export interface Outcome {
   readonly sent: () => readonly (readonly [caller: number, text: string])[];
 }
 
-export function captureOutcome(
+export async function captureOutcome(
   { actors, events }: Execution,
-  server: RedisServer,
+  { host, databases }: Sandbox,
   refused: ((result: unknown) => unknown) | undefined,
-): Outcome {
+): Promise<Outcome> {
   const steps = events.filter((event) => event.kind === 'step');
-  return {
+  const rows = await databases.readChanges();
+  // Statements say less than rows do, so they only stand in for rows that couldn't be compared.
+  const writes = actors
+    .flatMap((actor) => actor.writes)
+    .filter(({ isQuery }) => !isQuery || !databases.showsAllWrites);
+  const outcome: Outcome = {
     results: actors.map(resultText),
     refusals: actors.map((actor) => {
       const { ending } = actor;
@@ -38,13 +46,36 @@ export function captureOutcome(
       const result = ending.value as CallResult;
       return result.looksRefused || Boolean(refused?.(result.value));
     }),
-    data: readFinalData(server),
-    writes: actors.flatMap(({ writes }) => writes).sort(),
+    data: readFinalData(host.server),
+    rows,
+    writes: writes.map(({ text }) => text).sort(),
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     sent: () =>
       steps.flatMap(({ actor, operations }) =>
         operations.map((each) => [actor.index, each.describe()] as const),
       ),
+  };
+  if (databases.isEmpty) return outcome;
+  const wasSent = (date: string) => outcome.sent().some(([, text]) => text.includes(date));
+  return mapTexts(outcome, (text) => maskTimestamps(text, wasSent));
+}
+
+/** Applies a function to every value in an outcome. */
+export function mapTexts(outcome: Outcome, map: (text: string) => string): Outcome {
+  return {
+    ...outcome,
+    results: outcome.results.map((text) => text && map(text)),
+    writes: outcome.writes.map(map).sort(),
+    data: new Map(
+      [...outcome.data].map(([name, value]) => [
+        map(name),
+        { ...value, text: value.text && map(value.text) },
+      ]),
+    ),
+    rows: outcome.rows.map((row) => ({
+      ...row,
+      values: Object.fromEntries(Object.entries(row.values).map(([column, text]) => [column, map(text)])),
+    })),
   };
 }
 

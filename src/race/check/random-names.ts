@@ -4,7 +4,7 @@
  * that first used it.
  */
 import { callerLetter } from '../runtime/actor.ts';
-import type { Outcome } from './outcome.ts';
+import { mapTexts, type Outcome } from './outcome.ts';
 
 /**
  * Matches words of 8 or more characters, which are the candidates for random IDs. Shorter words are never treated as
@@ -44,17 +44,7 @@ export class RandomNames {
     // A random ID that no caller sent must have come from `setup`, so it gets a generic label.
     const mask = (text: string) =>
       text.replace(NAME, (name) => labels.get(name) ?? (this.#isRandom(name) ? '<random>' : name));
-    return {
-      ...outcome,
-      results: outcome.results.map((text) => text && mask(text)),
-      writes: outcome.writes.map(mask).sort(),
-      data: new Map(
-        [...outcome.data].map(([name, value]) => [
-          mask(name),
-          { ...value, text: value.text && mask(value.text) },
-        ]),
-      ),
-    };
+    return mapTexts(outcome, mask);
   }
 
   #isRandom(name: string): boolean {

@@ -1,6 +1,6 @@
 /**
  * The default check: serializability, with the code as its own specification (as in Line-Up and Lincheck). An outcome is
- * correct if some serial execution of the callers has the same results, the same data and the same writes to `steps`.
+ * correct if some serial execution of the callers has the same results, the same data and rows, and the same writes to `steps`.
  *
  * A refused call may be left out of that serial execution, so the outcomes of subsets of the callers are recorded too.
  */
@@ -11,6 +11,13 @@ const MISSING: Value = { text: undefined, canExpire: false };
 
 export type Difference =
   | { readonly kind: 'key'; readonly name: string; readonly actual: Value; readonly expected: Value }
+  /** The rows of a table that only this outcome has, and those that only the serial one has. */
+  | {
+      readonly kind: 'rows';
+      readonly table: string;
+      readonly actual: readonly string[];
+      readonly expected: readonly string[];
+    }
   | { readonly kind: 'write'; readonly call: string; readonly actual: number; readonly expected: number };
 
 export class SerialOutcomes {
@@ -102,10 +109,32 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
     if ((own.hasCrash && actual.canExpire) || (actual.text === undefined && expected.canExpire)) continue;
     differences.push({ kind: 'key', name, actual, expected });
   }
+  differences.push(...compareRows(own, serial));
   for (const call of new Set([...own.writes, ...serial.writes])) {
     const count = ({ writes }: Outcome) => writes.filter((each) => each === call).length;
     if (count(own) !== count(serial))
       differences.push({ kind: 'write', call, actual: count(own), expected: count(serial) });
   }
   return differences;
+}
+
+function compareRows(own: Outcome, serial: Outcome): readonly Difference[] {
+  const tables = new Map<string, Map<string, number>>();
+  for (const [{ rows }, sign] of [
+    [own, 1],
+    [serial, -1],
+  ] as const)
+    for (const { table, count, values } of rows) {
+      const surplus = tables.get(table) ?? new Map<string, number>();
+      const row = `{${Object.entries(values)
+        .map(([column, text]) => `${column}: ${text}`)
+        .join(', ')}}`;
+      tables.set(table, surplus.set(row, (surplus.get(row) ?? 0) + count * sign));
+    }
+  return [...tables].flatMap(([table, surplus]) => {
+    const list = (sign: number) =>
+      [...surplus].flatMap(([row, count]) => Array<string>(Math.max(0, count * sign)).fill(row));
+    const [actual, expected] = [list(1), list(-1)];
+    return actual.length + expected.length === 0 ? [] : [{ kind: 'rows' as const, table, actual, expected }];
+  });
 }

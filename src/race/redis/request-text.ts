@@ -1,5 +1,6 @@
 /** Formats Redis commands for people. A script appears by name, because its source would hide its arguments. */
 import { createHash } from 'node:crypto';
+import { describeLockScript } from './lock-text.ts';
 import { showWord } from './reply-text.ts';
 import type { Argv } from './server.ts';
 
@@ -31,7 +32,10 @@ export class RequestText {
     const upper = name.toUpperCase();
     const match = EVAL.exec(name.toLowerCase());
     if (match !== null) {
-      const script = this.#scriptName(match[1] === undefined ? this.#sha(first) : first, useNames);
+      const sha = match[1] === undefined ? this.#sha(first) : first;
+      const lockText = useNames ? describeLockScript(sha, argv.slice(3, 3 + Number(rest[0]))) : undefined;
+      if (lockText !== undefined) return lockText;
+      const script = this.#scriptName(sha, useNames);
       return [
         upper.replace('SHA', ''),
         script,

@@ -162,6 +162,19 @@ export class RedisServer {
     return this.keys.filter(({ db, key }) => (this.ask(db, 'PTTL', key) as number) >= 0);
   }
 
+  /** Copies the data and functions, and returns a function that adds them again after `reset`. */
+  copyData(): () => void {
+    const functions = this.ask(0, 'FUNCTION', 'DUMP') as ByteString;
+    const keys = this.keys.map(({ db, key }) => {
+      const ttlMs = String(Math.max(0, this.ask(db, 'PTTL', key) as number));
+      return { db, words: [key, ttlMs, this.ask(db, 'DUMP', key) as ByteString] };
+    });
+    return () => {
+      this.ask(0, 'FUNCTION', 'RESTORE', functions);
+      for (const { db, words } of keys) this.ask(db, 'RESTORE', ...words);
+    };
+  }
+
   /**
    * Deletes all data and functions. Scripts stay cached, because clients that outlive a schedule remember having loaded
    * them.

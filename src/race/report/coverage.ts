@@ -4,6 +4,8 @@ import type { Coverage, MemoryGap } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
 
 const MAX_NAMES_SHOWN = 5;
+const REUSED_SETUP =
+  '`setup` does something different each time, so the Redis data of one call was used for all schedules. Make `setup` repeatable, so that it can reset your variables too';
 
 export interface Gaps {
   /** The reasons why the search was incomplete. */
@@ -14,17 +16,19 @@ export interface Gaps {
 
 /** @throws Error if the test checked nothing, so that it couldn't have found a race */
 export function findGaps(runner: Runner, coverage: Coverage, skippedWork: string | undefined): Gaps {
-  const { io, host } = runner.sandbox;
+  const { io, host, databases } = runner.sandbox;
   const opaque = [...runner.opaqueResults].map(([caller, part]) => ({
     isFunction: part === 'a function',
     text: `caller ${callerLetter(caller)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
   }));
   const blindSpots = [
-    io.uncontrolled.size > 0 &&
-      `the callers talked to ${shortList([...io.uncontrolled])}, which the explorer doesn't control. Mock that service, or add the object whose async methods send the requests to \`steps\``,
+    io.uncontrolled.length > 0 &&
+      `the callers talked to ${shortList(io.uncontrolled)}, which the explorer doesn't control. Mock that service, or add the object whose async methods send the requests to \`steps\``,
     host.hasFixedOrder &&
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
     skippedWork,
+    ...databases.gaps,
+    runner.unstableRows.gap,
     ...opaque.map(({ isFunction, text }) => !isFunction && text),
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
@@ -39,9 +43,11 @@ export function findGaps(runner: Runner, coverage: Coverage, skippedWork: string
       : describeBudgetGap(runner, coverage);
   return {
     gaps: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
-    doubts: [unshared, ...opaque.map(({ isFunction, text }) => isFunction && text)].filter(
-      (each) => typeof each === 'string',
-    ),
+    doubts: [
+      unshared,
+      runner.setupData && REUSED_SETUP,
+      ...opaque.map(({ isFunction, text }) => isFunction && text),
+    ].filter((each) => typeof each === 'string'),
   };
 }
 

@@ -84,6 +84,8 @@ function describeProblem(problem: Problem): string {
       return problem.callers.length > 1
         ? `Callers ${list(problem.callers.map(callerLetter))} never finish.`
         : `Caller ${list(problem.callers.map(callerLetter))} never finishes.`;
+    case 'deadlock':
+      return `Deadlock: the database aborted a query of caller ${callerLetter(problem.caller)}, which then threw.`;
     case 'invariant':
       return `The \`${problem.name}\` check ${describeFailure(problem.error)}.`;
     case 'not serializable':
@@ -113,7 +115,7 @@ function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
   );
   if (refused < 0) return `${found}, but if the calls run one at a time, ${expected}`;
   const result = actual.results[refused] as string;
-  const verb = result === 'throws' ? 'threw' : `returned ${excerpt(result, [])}`;
+  const verb = result.startsWith('throws') ? 'threw' : `returned ${excerpt(result, [])}`;
   return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
 }
 
@@ -131,6 +133,16 @@ function describeDifference(
     return [
       `${call} ${times(difference.actual)}`,
       `${all.length > 1 ? call : 'it'} ${times(difference.expected)}`,
+    ];
+  }
+  if (difference.kind === 'rows') {
+    const { table, actual, expected } = difference;
+    const show = (rows: readonly string[]) => list(rows.map((row) => excerpt(row, [...actual, ...expected])));
+    const subject = all.length > 1 ? table : 'it';
+    if (expected.length === 0) return [`${table} has an extra row ${show(actual)}`, `${subject} doesn't`];
+    return [
+      actual.length === 0 ? `${table} lacks a row` : `${table} has ${show(actual)}`,
+      `${subject} has ${show(expected)}`,
     ];
   }
   const { name, actual, expected } = difference;

@@ -89,6 +89,8 @@ export class Step {
   readonly fault: OperationFault | undefined;
   /** Whether the reply is held back, to be delivered by a later step. */
   isLate = false;
+  /** Whether the step has run a query on a driver that tidelock hooks. */
+  usesDatabase = false;
   operations: readonly Operation[] = [];
   /** Describes the reply. Undefined while the step is in progress. */
   reply: (() => string) | undefined;
@@ -127,7 +129,9 @@ export class Actor {
    * Descriptions of the actor's calls to methods in the `steps` option that changed something. The default check, which
    * compares a run with serial executions, uses them.
    */
-  readonly writes: string[] = [];
+  readonly writes: { readonly text: string; readonly isQuery: boolean }[] = [];
+  /** The error with which a database has aborted one of the actor's queries to end a deadlock. */
+  deadlock: unknown;
   /**
    * Callbacks that simulate the death of the caller's process, by releasing its database connections and transactions.
    */

@@ -3,7 +3,7 @@ import type { Timer } from '../../base/world.ts';
 import type { Actor } from './actor.ts';
 
 /** The wall clock at the start of every schedule. */
-const START_MS = 1_700_000_000_000;
+export const START_MS = 1_700_000_000_000;
 /** The shortest timer delay. Like Node, this clock rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
 

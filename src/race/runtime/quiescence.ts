@@ -4,7 +4,7 @@
  * Quiescence is certain when each caller has finished, or is waiting for an operation or a timer. A caller that waits
  * for anything else is "silent": it may be slow, or blocked by another caller on a row lock or mutex. Serial schedules
  * run first, and no caller can be blocked in them, so they show how long slow operations take. A much longer wait
- * counts as blocked.
+ * counts as blocked. PostgreSQL is asked instead, because it can tell.
  *
  * Real time is measured by counting 1 ms sleeps instead of reading a clock, because a debugger may pause the process.
  */
@@ -37,6 +37,22 @@ export const MAX_BATCHING_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
 const MAX_SPINS = 20;
 
+/** How long to wait for a query that doesn't seem to be blocked. */
+const MAX_QUERY_MS = 1_000;
+
+/** The databases' answer to whether all open queries wait for a lock. */
+interface LockAnswer {
+  /** Undefined if a database can't tell. */
+  readonly areBlocked: boolean | undefined;
+  /** How long the queries had been waited for, and how far the callers had got, when the databases were asked. */
+  readonly atMs: number;
+  readonly progress: number;
+}
+
+function countProgress(actors: readonly Actor[]): number {
+  return actors.reduce((sum, { activity }) => sum + activity, 0);
+}
+
 export class Quiescence {
   /** A multiplier for all waits. It is raised when two runs of the same schedule differ. */
   patience = 1;
@@ -44,12 +60,15 @@ export class Quiescence {
   hasGuessed = false;
   readonly #stage: Stage;
   readonly #io: RealIo;
+  /** Asks the databases how many queries wait for a lock. */
+  readonly #countBlocked: () => Promise<number | undefined>;
   /** Each actor's activity count at the moment when it was assumed to be blocked. */
   readonly #blocked = new WeakMap<Actor, number>();
   #slowestMs = 0;
   #onQuiet: (() => void)[] = [];
 
-  constructor(stage: Stage, io: RealIo) {
+  constructor(stage: Stage, io: RealIo, countBlocked: () => Promise<number | undefined>) {
+    this.#countBlocked = countBlocked;
     this.#stage = stage;
     this.#io = io;
   }
@@ -65,6 +84,7 @@ export class Quiescence {
    */
   async settle(actors: readonly Actor[], mayUnblock = true): Promise<void> {
     let isAlone = false;
+    let answer: LockAnswer | undefined;
     for (let waitedMs = 0; ; ) {
       await this.#drain();
       if (this.#onQuiet.length > 0) {
@@ -75,7 +95,15 @@ export class Quiescence {
       const silent = actors.filter((actor) => this.isSilent(actor));
       isAlone = silent.length > 0 && !this.canBeBlocked(silent, actors);
       const undecided = silent.filter((actor) => mayUnblock || this.#blocked.get(actor) !== actor.activity);
-      const limitMs = Math.max(isAlone ? MAX_WAIT_MS : this.#blockedAfterMs(undecided), this.#socketWaitMs());
+      const isQuerying =
+        !isAlone && undecided.some(({ calls }) => [...calls].some((step) => step.usesDatabase));
+      if (isQuerying && this.#stage.mayHoldLocks && waitedMs > 2 * (answer?.atMs ?? 0)) {
+        answer = await this.#askDatabases(actors, waitedMs);
+        continue;
+      }
+      const queryWaitMs = isQuerying ? this.#queryWaitMs(actors, answer) : undefined;
+      const blockedAfterMs = isAlone ? MAX_WAIT_MS : (queryWaitMs ?? this.#blockedAfterMs(undecided));
+      const limitMs = Math.max(blockedAfterMs, this.#socketWaitMs());
       if (waitedMs >= limitMs) {
         this.hasGuessed ||= silent.length > 0;
         for (const actor of silent) this.#blocked.set(actor, actor.activity);
@@ -88,12 +116,26 @@ export class Quiescence {
     }
   }
 
+  async #askDatabases(actors: readonly Actor[], atMs: number): Promise<LockAnswer> {
+    const progress = countProgress(actors);
+    const calls = actors.reduce((sum, { calls }) => sum + calls.size, 0);
+    const blocked = await this.#countBlocked();
+    return { atMs, progress, areBlocked: blocked === undefined ? undefined : blocked >= calls };
+  }
+
+  /** Returns how long to wait for open queries, or undefined if only their duration can tell whether they are blocked. */
+  #queryWaitMs(actors: readonly Actor[], answer: LockAnswer | undefined): number | undefined {
+    if (!this.#stage.mayHoldLocks || answer === undefined) return MAX_QUERY_MS;
+    if (answer.areBlocked === undefined) return undefined;
+    return answer.areBlocked && answer.progress === countProgress(actors) ? 0 : MAX_QUERY_MS;
+  }
+
   /**
    * When the scheduler has no move left, waits in real time for actors that are stuck on something outside its control.
    * Returns whether any of them made progress.
    */
   async awaitProgress(actors: readonly Actor[], limitMs: number): Promise<boolean> {
-    const progress = () => actors.reduce((sum, { activity }) => sum + activity, 0);
+    const progress = () => countProgress(actors);
     const before = progress();
     for (let waitedMs = 0; waitedMs < limitMs && progress() === before; waitedMs++) await this.#stage.nap();
     return progress() !== before;
@@ -161,7 +203,7 @@ export class Quiescence {
       );
     const { active } = this.#stage;
     const hasTimeout = active.pending.length === 0 && active.ending === undefined;
-    const mayGetMore = hasTimeout && (active.role === 'hook' || this.#io.uncontrolled.size > 0);
+    const mayGetMore = hasTimeout && (active.role === 'hook' || this.#io.uncontrolled.length > 0);
     return Math.max(mayGetMore ? SILENCE_MS : 0, ...waits);
   }
 

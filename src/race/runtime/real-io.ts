@@ -12,11 +12,20 @@ import type { Context, Stage } from './stage.ts';
 /** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
 const SHORT_WORK = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
 
+/** A server's port or socket path. */
+type Endpoint = number | string | undefined;
+
 export class RealIo {
-  /**
-   * The addresses of real sockets that callers have used directly, rather than through an object in the `steps` option.
-   */
-  readonly uncontrolled = new Set<string>();
+  /** Describes what the callers have used without the scheduler: the addresses of real sockets, with their port or path. */
+  readonly #uncontrolled = new Map<string, Endpoint>();
+  /** The endpoints of database drivers, which have traffic outside their queries, such as handshakes. */
+  driverEndpoints: ReadonlySet<Endpoint> = new Set();
+  /** The sockets on which a driver runs scheduled queries. */
+  readonly driverSockets = new WeakSet<object>();
+  readonly #bytesReadAtWrite = new WeakMap<Socket, number>();
+  readonly #paths = new WeakMap<Socket, string>();
+  /** The drivers' handshakes and other work that will finish by itself. */
+  readonly #work = new Set<object>();
   /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
   hasSockets = false;
   readonly #stage: Stage;
@@ -37,9 +46,36 @@ export class RealIo {
     this.#watchCrypto(patches);
   }
 
+  get uncontrolled(): readonly string[] {
+    return [...this.#uncontrolled].flatMap(([address, endpoint]) =>
+      this.driverEndpoints.has(endpoint) ? [] : [address],
+    );
+  }
+
+  noteUncontrolled(description: string): void {
+    this.#uncontrolled.set(description, undefined);
+  }
+
+  forgetUncontrolled(): void {
+    this.#uncontrolled.clear();
+  }
+
+  /** Returns the function that marks the work as finished. */
+  beginWork(): () => void {
+    const work = {};
+    this.#work.add(work);
+    return () => {
+      this.#work.delete(work);
+      this.#stage.stir();
+    };
+  }
+
   /** Whether the event loop or the thread pool has work that will finish soon. */
   get isWorking(): boolean {
-    return this.#cryptoJobs > 0 || process.getActiveResourcesInfo().some((each) => SHORT_WORK.test(each));
+    return (
+      this.#cryptoJobs + this.#work.size > 0 ||
+      process.getActiveResourcesInfo().some((each) => SHORT_WORK.test(each))
+    );
   }
 
   /**
@@ -48,6 +84,8 @@ export class RealIo {
   get awaited(): readonly (Context & { readonly address: string })[] {
     for (const socket of this.#unanswered.keys())
       if (socket.destroyed || this.#isLocal(socket)) this.#unanswered.delete(socket);
+      // A socket with the `onread` option, as postgres.js uses, receives data without calling `push`.
+      else if (socket.bytesRead > (this.#bytesReadAtWrite.get(socket) ?? 0)) this.#answered(socket);
     return [...this.#unanswered].map(([socket, context]) => ({ ...context, address: addressOf(socket) }));
   }
 
@@ -56,6 +94,7 @@ export class RealIo {
    * peers, such as a metrics collector, never reply.
    */
   giveUp(): void {
+    this.#work.clear();
     for (const [socket, { isInsideCall }] of this.#unanswered) if (!isInsideCall) this.#answered(socket);
   }
 
@@ -84,14 +123,16 @@ export class RealIo {
     if (!socket.readable && !socket.destroyed && this.#stage.origin?.isRetired !== false) return;
     this.hasSockets = true;
     this.#unanswered.set(socket, this.#stage.context);
+    this.#bytesReadAtWrite.set(socket, socket.bytesRead);
     this.#stage.stir();
   }
 
   #answered(socket: Socket): void {
     const context = this.#unanswered.get(socket);
     this.#unanswered.delete(socket);
+    if (this.driverSockets.has(socket)) return;
     if (context?.actor.isScheduled && !context.isInsideCall && !this.#isLocal(socket))
-      this.uncontrolled.add(addressOf(socket));
+      this.#uncontrolled.set(addressOf(socket), this.#paths.get(socket) ?? socket.remotePort);
   }
 
   #watchSockets(patches: Patches): void {
@@ -106,10 +147,24 @@ export class RealIo {
     for (const name of ['connect', '_write', '_writev']) patches.wrap(net.Socket.prototype, name, sending);
     patches.wrap(
       net.Socket.prototype,
+      'connect',
+      (original) =>
+        function (this: Socket, ...args: unknown[]) {
+          // `net.connect` passes its arguments as an array.
+          const [target] = args.flat() as [string | { readonly path?: unknown } | undefined];
+          const path = typeof target === 'object' ? target.path : target;
+          if (typeof path === 'string' && path.includes('/')) io.#paths.set(this, path);
+          return original.apply(this, args);
+        },
+    );
+    patches.wrap(
+      net.Socket.prototype,
       'push',
       (original) =>
         function (this: Socket, ...args: unknown[]) {
-          io.#answered(this);
+          // The end of a connection, as when a pool closes an idle one, tells the callers nothing.
+          if (args[0] === null) io.#unanswered.delete(this);
+          else io.#answered(this);
           io.#stage.stir();
           return original.apply(this, args);
         },

@@ -1,4 +1,5 @@
 /** Finds the user's file and line in a call stack. */
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CallStack } from './actor.ts';
@@ -9,9 +10,12 @@ const PACKAGE = /^.*[\\/]node_modules[\\/]/;
  * Matches database drivers, Redis clients and mocking libraries, whose stack frames say nothing about the application.
  */
 const DRIVER =
-  /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|drizzle-orm|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
+  /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|@electric-sql|mysql2|mongodb|better-sqlite3|drizzle-orm|knex|kysely|typeorm|sequelize|mongoose|kareem|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
 /** The directory with tidelock's own code. */
 const OWN_DIRECTORY = /^.*[\\/](?:src(?=[\\/]race[\\/])|dist)[\\/]/.exec(toPath(import.meta.url))?.[0];
+
+/** Matches the frames of tidelock that await the caller. Vitest leaves out the word `async`. */
+const END_OF_CALLER = /\bat async |\bexploreInSandbox\b/;
 
 const MAX_EARLIER_STACKS = 500;
 
@@ -41,7 +45,8 @@ function toPath(location: string): string {
 }
 
 export function isUserFrame({ file }: Frame): boolean {
-  return !PACKAGE.test(file);
+  // A package's source map may point outside the package, to a file that it doesn't ship.
+  return !PACKAGE.test(file) && existsSync(file);
 }
 
 export interface CallSite {
@@ -67,12 +72,12 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
 
 /**
  * Returns the stack frames that belong to the caller. V8 appends the async functions that are awaiting it, so the stack
- * is cut at the first such frame in tidelock: the rest belongs to the test.
+ * is cut at `explore`: the rest belongs to the test.
  */
 function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   const lines = stack?.error.stack?.split('\n') ?? [];
   const end = lines.findIndex(
-    (line) => line.includes('at async ') && parseFrames(line).length === 0 && FRAME.test(line),
+    (line) => END_OF_CALLER.test(line) && parseFrames(line).length === 0 && FRAME.test(line),
   );
   return parseFrames(lines.slice(0, end < 0 ? undefined : end).join('\n'));
 }

@@ -36,6 +36,10 @@ export class Stage {
    */
   hasLearned = false;
   hasDrawnRandom = false;
+  /** Whether a caller in this schedule has done anything that could make a query wait for a lock. */
+  mayHoldLocks = false;
+  /** Called for a step that couldn't wait for the scheduler, such as a query of better-sqlite3. */
+  onSynchronousStep = (_step: Step): void => {};
   readonly replies = new LateReplies();
   /** Counts all observable events. */
   activity = 0;
@@ -95,7 +99,13 @@ export class Stage {
   }
 
   beginSchedule(isTracing: boolean): void {
-    Object.assign(this, { clock: new VirtualClock(), isTracing, hasLearned: false, openCalls: 0 });
+    Object.assign(this, {
+      clock: new VirtualClock(),
+      isTracing,
+      hasLearned: false,
+      openCalls: 0,
+      mayHoldLocks: false,
+    });
     this.#tracedPromises = 0;
   }
 

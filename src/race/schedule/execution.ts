@@ -58,6 +58,7 @@ export class Execution {
   /** How often each operation has run since the last write, to detect loops that spin without sleeping. */
   readonly #repeats = new Map<string, number>();
   #spinning: Actor | undefined;
+  #lastStep: Step | undefined;
   #clientRanAtMs: number;
 
   constructor(sandbox: Sandbox, options: ExecutionOptions, memory: Memory) {
@@ -173,8 +174,9 @@ export class Execution {
     const footprint = await this.#dispatch(move);
     await this.#awaitBlockedCallers();
     const mover = 'caller' in move ? this.#actor(move.caller) : undefined;
+    // A crashed caller's last query may finish at any time, but can't affect its code any more.
     footprint.isGlobal ||= this.actors.some(
-      (actor) => actor !== mover && actor.activity !== before[actor.index],
+      (actor) => actor !== mover && !actor.hasCrashed && actor.activity !== before[actor.index],
     );
     if (mover?.role === 'client' || this.running.some(({ role }) => role === 'client'))
       this.#clientRanAtMs = this.nowMs;
@@ -211,6 +213,7 @@ export class Execution {
     const step = new Step(actor, choice, fault);
     const { stage } = this.#sandbox;
     this.events.push(step);
+    this.#lastStep = step;
     this.#hasSteppedSinceWait = true;
     let next = actor.ready[choice];
     step.isLate = isLate || (next !== undefined && stage.replies.isBehind(next));
@@ -277,8 +280,8 @@ export class Execution {
   }
 
   #detectSpinning(move: Move, writesBefore: number): void {
-    const step = this.events.at(-1);
-    if (move.kind !== 'step' || step?.kind !== 'step' || this.#writes !== writesBefore) {
+    const step = this.#lastStep;
+    if (move.kind !== 'step' || step === undefined || this.#writes !== writesBefore) {
       this.#repeats.clear();
       this.#spinning = undefined;
       return;
@@ -357,8 +360,17 @@ export class Execution {
         next.run(new Step(actor, 0));
       }
     await quiescence.settle([]);
-    for (let waitedMs = 0; io.awaited.length > 0 && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++)
+    const awaitsQuery = () =>
+      actors.every(({ ready }) => ready.length === 0) &&
+      actors.some(({ calls }) => [...calls].some((step) => step.usesDatabase));
+    for (
+      let waitedMs = 0;
+      (io.awaited.length > 0 || awaitsQuery()) && waitedMs < MAX_CLEANUP_WAIT_MS;
+      waitedMs++
+    )
       await stage.nap();
+    // Let the callers react to the last reply.
+    await quiescence.settle([]);
     const wakesAtMs = Math.min(...actors.map((actor) => stage.clock.wakesAtMs(actor)));
     if (Number.isFinite(wakesAtMs)) await this.#sandbox.passTime(wakesAtMs);
     return Number.isFinite(wakesAtMs) || actors.some(({ ready, calls }) => ready.length + calls.size > 0);

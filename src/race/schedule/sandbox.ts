@@ -7,8 +7,12 @@ import { nextTurn } from '../../base/event-loop.ts';
 import type { World } from '../../base/world.ts';
 import { Patches } from '../../intercept/base/patches.ts';
 import type { CommandRouter } from '../../intercept/base/router.ts';
+import { DATABASE_DRIVERS } from '../../intercept/database/drivers.ts';
+import type { QueryRouter } from '../../intercept/database/query.ts';
 import { LibraryHooks } from '../../intercept/module-hook.ts';
-import { REDIS_LIBRARIES } from '../../intercept/redis/libraries.ts';
+import { CLIENT_LIBRARIES } from '../../intercept/redis/libraries.ts';
+import { Databases } from '../database/databases.ts';
+import { QueryScheduler } from '../database/query-scheduler.ts';
 import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
@@ -26,6 +30,9 @@ const MAX_HOOK_SLEEPS = 100_000;
 
 interface SandboxOptions extends HostOptions {
   readonly environment: NodeJS.ProcessEnv;
+  readonly restoresDatabase: boolean;
+  /** The directories in which the test's packages are looked for, besides the working directory. */
+  readonly directories: readonly string[];
 }
 
 export class Sandbox {
@@ -35,6 +42,8 @@ export class Sandbox {
   readonly io: RealIo;
   readonly quiescence: Quiescence;
   readonly steps: StepInstruments;
+  readonly databases: Databases;
+  readonly #drivers: LibraryHooks<QueryRouter>;
   readonly #patches = new Patches();
   readonly #clients: SharedClients;
   readonly #hooks: LibraryHooks<CommandRouter>;
@@ -44,19 +53,33 @@ export class Sandbox {
     // A client that was just created opens its socket in the next turn of the event loop. Wait for that turn, so that
     // the globals aren't patched while the client is halfway through connecting.
     await new Promise<void>((resolve) => nextTurn(() => resolve()));
-    return new Sandbox(options);
+    const sandbox = new Sandbox(options);
+    await sandbox.#drivers.hookEsModules(options.directories);
+    sandbox.#patchGlobals(options);
+    return sandbox;
   }
 
   private constructor(options: SandboxOptions) {
     const [stage, patches] = [this.stage, this.#patches];
     this.host = new RedisHost(stage, options);
     this.#clients = new SharedClients(this.host);
-    this.#hooks = new LibraryHooks(REDIS_LIBRARIES, this.#clients, patches);
+    this.#hooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
     this.steps = new StepInstruments(stage, patches);
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);
     this.io = new RealIo(stage, patches, (socket) => this.host.hasDiverted(socket));
-    this.quiescence = new Quiescence(stage, this.io);
+    this.databases = new Databases(stage, { restores: options.restoresDatabase });
+    this.io.driverEndpoints = this.databases.endpoints;
+    this.#drivers = new LibraryHooks(
+      DATABASE_DRIVERS,
+      new QueryScheduler(stage, this.databases, this.io),
+      patches,
+    );
+    this.quiescence = new Quiescence(stage, this.io, () => this.databases.countBlocked());
+  }
+
+  #patchGlobals(options: SandboxOptions): void {
+    const [stage, patches] = [this.stage, this.#patches];
     patchTime(stage, this.world, patches);
     patchRandom(this.world, patches);
     patchRealWorld(stage, this.world, patches);
@@ -65,15 +88,19 @@ export class Sandbox {
     syncBuiltinESMExports();
   }
 
-  /** Hooks the client libraries that have been loaded since the last call. */
+  /** Hooks the client libraries and database drivers that have been loaded since the last call. */
   hookClients(): void {
     this.#hooks.hookLoaded();
+    // A driver that an application loads on first use may already have run a query.
+    if (this.#drivers.hookLoaded()) this.stage.hasLearned = true;
   }
 
   /** If the callers have used a real socket, tries what may bring it under control, and asks for a restart. */
   controlEscapedRequests(): void {
     const { io, steps, stage } = this;
-    if (io.uncontrolled.size === 0 || stage.hasLearned || !steps.hasTargets || steps.followsBuilders) return;
+    if (io.uncontrolled.length === 0) return;
+    this.hookClients();
+    if (stage.hasLearned || !steps.hasTargets || steps.followsBuilders) return;
     steps.followsBuilders = true;
     stage.hasLearned = true;
   }
@@ -135,7 +162,7 @@ export class Sandbox {
     const [call] = actor.calls;
     if (call !== undefined)
       return new Error(`${waited} for ${call.operations[0]?.describe()}, which never finished`);
-    const sockets = [...this.io.uncontrolled].join(', ');
+    const sockets = this.io.uncontrolled.join(', ');
     const hint =
       sockets === ''
         ? ''
@@ -146,6 +173,14 @@ export class Sandbox {
   }
 
   async close(): Promise<void> {
+    try {
+      await this.databases.close();
+    } finally {
+      await this.#giveBack();
+    }
+  }
+
+  async #giveBack(): Promise<void> {
     this.#patches.undo();
     syncBuiltinESMExports();
     this.stage.close();

@@ -6,7 +6,10 @@ import type { Run } from './runner.ts';
 
 const MAX_QUOTED_LENGTH = 200;
 const ADVICE =
-  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks, database rows and sequences.';
+  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks, database rows and sequences. `restoreDatabase: true` resets the last two.';
+
+/** Thrown if two runs of the same schedule differ. */
+export class NotRepeatable extends Error {}
 
 /** Describes the first difference in what the callers did: in the `names` of their steps, or also in the `values`. */
 export function findDifference(first: Run, second: Run, detail: 'names' | 'values'): string | undefined {
@@ -27,6 +30,8 @@ export function findOutcomeDifference(first: Outcome, second: Outcome): string |
   const [difference] = compareEffects(first, second);
   if (difference === undefined) return undefined;
   if (difference.kind === 'write') return `only one of the runs called ${quote(difference.call)}`;
+  if (difference.kind === 'rows')
+    return `${difference.table} ended up with ${quote(difference.actual[0])} and then with ${quote(difference.expected[0])}`;
   const { name, actual, expected } = difference;
   return `${name.replace(/^0 /, '')} ended up as ${quote(actual.text)} and then as ${quote(expected.text)}`;
 }
@@ -38,15 +43,15 @@ function quote(text: string | undefined): string {
 
 export function nondeterminismError(difference: string, { isOnlyValues = false } = {}): Error {
   const alternative = isOnlyValues
-    ? 'If the value is meant to differ, as a database timestamp is, check the outcome yourself in `finally`.'
-    : 'If the callers use a database or another service, add its client to `steps`.';
-  return new Error(
+    ? 'If the value is meant to differ, check the outcome yourself in `finally`.'
+    : 'If the callers use another service, add its client to `steps`.';
+  return new NotRepeatable(
     `The test is not deterministic: in two runs of the same schedule, ${difference}.\n${ADVICE} ${alternative}`,
   );
 }
 
 export function leakError(cause: unknown): Error {
-  return new Error(
+  return new NotRepeatable(
     `State leaks from one schedule into the next: a schedule that passed at first fails when it is repeated.\n${ADVICE}`,
     { cause },
   );

@@ -17,6 +17,7 @@ import {
   findOutcomeDifference,
   findSkippedWork,
   leakError,
+  NotRepeatable,
   nondeterminismError,
 } from './determinism.ts';
 import { createProbe, randomStrategy } from './random-schedules.ts';
@@ -79,7 +80,42 @@ export class Explorer {
   }
 
   /** Runs the search. Returns a failing run or, if no schedule fails, a summary of how much the search covered. */
-  search(): Promise<Run | Coverage> {
+  async search(): Promise<Run | Coverage> {
+    try {
+      return await this.#search();
+    } catch (error) {
+      if (!(error instanceof NotRepeatable) || !(await this.#stopCallingSetup())) throw error;
+      return this.#search().catch((second: unknown) =>
+        Promise.reject(second instanceof NotRepeatable ? error : second),
+      );
+    }
+  }
+
+  /**
+   * In tidelock 0.1, `setup` ran once, so it may count or append. Tries to start every schedule from the Redis data of
+   * one call instead: the first, or else the latest, whose variables the callers now see. Returns whether the callers
+   * then behave as they did in the very first run.
+   */
+  async #stopCallingSetup(): Promise<boolean> {
+    const runner = this.#runner;
+    const { sandbox, scenario, first } = runner;
+    // Only `setup` can reset databases and mocks.
+    if (!scenario.hasSetup || first === undefined || sandbox.steps.hasTargets || !sandbox.databases.isEmpty)
+      return false;
+    const behavesAsAtFirst = async (detail: 'names' | 'values') => {
+      const run = await this.#withRestarts(() => runner.run(runner.everyone, follow([]), 'log'));
+      return run.problem === undefined && findDifference(first, run, detail) === undefined;
+    };
+    sandbox.quiescence.patience = 1;
+    runner.setupData = runner.firstSetupData;
+    if (await behavesAsAtFirst('values')) return true;
+    sandbox.host.server.reset();
+    await scenario.prepare();
+    runner.setupData = sandbox.host.server.copyData();
+    return behavesAsAtFirst('names');
+  }
+
+  #search(): Promise<Run | Coverage> {
     return this.#withRestarts(async () => {
       const result = (await this.#calibrate()) ?? (await this.#explore());
       return 'moves' in result ? this.#confirm(result) : result;
@@ -136,7 +172,7 @@ export class Explorer {
    * @throws Error if the test is not deterministic
    */
   #compareRuns(first: Run, second: Run): void {
-    const { sandbox, randomNames } = this.#runner;
+    const { sandbox, randomNames, unstableRows } = this.#runner;
     const difference = findDifference(first, second, 'names');
     if (difference !== undefined) {
       // A caller that seemed to be blocked may only have been slow, so retry with longer waits.
@@ -146,8 +182,10 @@ export class Explorer {
     }
     const outcomes = first.outcome && second.outcome && findOutcomeDifference(first.outcome, second.outcome);
     if (outcomes === undefined && findDifference(first, second, 'values') === undefined) return;
-    const text = ({ log, outcome }: Run) => JSON.stringify([log, [...(outcome?.data ?? [])]]);
-    const hasLearned = randomNames.learn(text(first), text(second));
+    const text = ({ log, outcome }: Run) => JSON.stringify([log, [...(outcome?.data ?? [])], outcome?.rows]);
+    const hasLearned =
+      randomNames.learn(text(first), text(second)) ||
+      unstableRows.learn(first.outcome?.rows ?? [], second.outcome?.rows ?? []);
     if (outcomes !== undefined && !hasLearned) throw nondeterminismError(outcomes, { isOnlyValues: true });
     if (!this.#options.hasStableValues && outcomes === undefined) return;
     this.#options.hasStableValues = false;
@@ -347,7 +385,9 @@ export class Explorer {
       if (again.problem?.kind === 'invariant') throw leakError(again.problem.error);
     }
     const shrunk =
-      problem?.kind === 'stuck' ? failure : await dropCallers(failure, runner.everyone, this.#attempt);
+      problem?.kind === 'stuck' || problem?.kind === 'deadlock'
+        ? failure
+        : await dropCallers(failure, runner.everyone, this.#attempt);
     const traced = await this.#repeat(shrunk, 'report');
     const isRepeated =
       traced.outcome && shrunk.outcome && findOutcomeDifference(traced.outcome, shrunk.outcome) === undefined;

@@ -3,6 +3,7 @@ import { type CallResult, describeThrown } from '../check/call-result.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
 import { RandomNames } from '../check/random-names.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
+import { UnstableRows } from '../check/unstable-rows.ts';
 import { callerLetter, type Ending, type Footprint } from '../runtime/actor.ts';
 import { Execution, type ExecutionOptions, MAX_MOVES, type TraceEvent } from '../schedule/execution.ts';
 import { defaultMove, type Move, moveId, runner } from '../schedule/move.ts';
@@ -17,6 +18,7 @@ export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
   readonly twins: readonly number[];
   readonly sharesMemory: boolean;
+  readonly hasSetup: boolean;
   /** Runs the user's `setup` hook, and instruments the methods in the `steps` option. */
   prepare(): Promise<void>;
   readonly always: (() => unknown) | undefined;
@@ -39,6 +41,7 @@ export type Problem =
   | { readonly kind: 'not serializable'; readonly outcome: Outcome; readonly serial: SerialOutcomes }
   /** `error` is undefined if the invariant returned false. */
   | { readonly kind: 'invariant'; readonly name: 'always' | 'finally'; readonly error: unknown }
+  | { readonly kind: 'deadlock'; readonly caller: number; readonly error: unknown }
   | { readonly kind: 'stuck'; readonly callers: readonly number[] };
 
 export interface Run {
@@ -89,12 +92,17 @@ export class Runner {
   readonly budget: Budget;
   readonly contention = new Contention();
   readonly randomNames = new RandomNames();
+  readonly unstableRows = new UnstableRows();
   /** The total number of caller runs, over all schedules. */
   callerRuns = 0;
   /** Whether the callers may share variables. It becomes true if they are seen to, whatever the options say. */
   sharesMemory: boolean;
   /** Describes each caller's result, if the default check couldn't look inside it. */
   readonly opaqueResults = new Map<number, string>();
+  /** Adds the data that the first call of `setup` has left in Redis. */
+  firstSetupData = (): void => {};
+  /** If set, this function provides each schedule's data, and `setup` isn't called any more. */
+  setupData: (() => void) | undefined;
   /** The very first run, even if it was discarded. */
   first: Run | undefined;
 
@@ -119,7 +127,8 @@ export class Runner {
       const part = ending?.kind === 'returned' ? (ending.value as CallResult).opaquePart : undefined;
       if (part !== undefined) this.opaqueResults.set(index, part);
     }
-    return this.randomNames.mask(captureOutcome(execution, this.sandbox.host.server, this.scenario.refused));
+    const outcome = await captureOutcome(execution, this.sandbox, this.scenario.refused);
+    return this.unstableRows.mask(this.randomNames.mask(outcome));
   }
 
   /**
@@ -127,12 +136,23 @@ export class Runner {
    * @throws Restart if the run discovered something new to intercept, so that the search must start again
    */
   async run(scope: Scope, strategy: Strategy, detail: Detail = 'none'): Promise<Run> {
-    const { stage, host } = this.sandbox;
+    const { stage, host, databases } = this.sandbox;
     stage.beginSchedule(detail === 'report');
     host.server.reset();
-    await this.scenario.prepare();
+    await databases.restore();
+    if (this.setupData === undefined) await this.scenario.prepare();
+    else this.setupData();
+    if (this.first === undefined) this.firstSetupData = host.server.copyData();
+    if (this.usesDefaultCheck) await databases.readBaselines();
     host.server.replicate();
     const execution = new Execution(this.sandbox, this.scenario, scope.memory);
+    stage.onSynchronousStep = (step) => {
+      execution.events.push(step);
+      this.contention.record(step.actor.index, step.footprint);
+      // A synchronous query is part of the caller's code, so the data behaves like a shared variable.
+      stage.hasLearned ||= !this.sharesMemory;
+      this.sharesMemory = true;
+    };
     let run: Run;
     try {
       run = await this.#play(execution, scope, strategy, detail);
@@ -146,7 +166,7 @@ export class Runner {
     this.first ??= run;
     this.sandbox.controlEscapedRequests();
     if (!stage.hasLearned) return run;
-    this.sandbox.io.uncontrolled.clear();
+    this.sandbox.io.forgetUncontrolled();
     throw new Restart();
   }
 
@@ -193,6 +213,11 @@ export class Runner {
         throw new Error(`Background caller ${callerLetter(index)} throws ${describeThrown(ending.error)}`, {
           cause: ending.error,
         });
+    const victim = execution.actors.find(
+      ({ deadlock, ending }) => deadlock !== undefined && ending?.kind === 'threw',
+    );
+    if (victim !== undefined)
+      return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlock } };
     const stuck = execution.running.filter(({ role }) => role === 'client').map(({ index }) => index);
     // Stuck callers are only a problem if every caller took part in the run. Otherwise they may just be waiting for a
     // caller that was left out.

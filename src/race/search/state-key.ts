@@ -3,6 +3,7 @@
  * if every step has seen the same writes and every caller has reacted in the same way.
  */
 import { describeEnding } from '../check/call-result.ts';
+import { maskPresent } from '../check/timestamps.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
@@ -23,11 +24,12 @@ export class HistoryTable {
 }
 
 /** Describes a caller's pending operations and result, with or without their values. */
-export function describeActor({ pending, ending, role }: Actor, withValues: boolean): string {
+export function describeActor({ pending, ending, role, hasCrashed }: Actor, withValues: boolean): string {
+  if (hasCrashed) return 'has crashed';
   const parts = pending.map((each) => (withValues ? each.describe() : each.name));
   if (ending !== undefined && role === 'client')
     parts.push(withValues ? describeEnding(ending) : ending.kind);
-  return parts.join('; ') || 'waits';
+  return maskPresent(parts.join('; ')) || 'waits';
 }
 
 export class StateKey {

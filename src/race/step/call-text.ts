@@ -70,11 +70,12 @@ interface SqlResult {
   readonly rowCount?: unknown;
   readonly affectedRows?: unknown;
   readonly count?: unknown;
+  readonly changes?: unknown;
 }
 
 function countChangedRows(result: unknown): unknown {
-  const { rowCount, affectedRows, count } = Object(result) as SqlResult;
-  return rowCount ?? affectedRows ?? count;
+  const { rowCount, affectedRows, count, changes } = Object(result) as SqlResult;
+  return rowCount ?? affectedRows ?? count ?? changes;
 }
 
 /** Whether the result says that a conditional write, such as `UPDATE … WHERE version = 3`, did nothing. */
@@ -85,10 +86,12 @@ export function changedNothing(result: unknown): boolean {
 export function describeResult({ sql, isWrite }: CallText, result: unknown): string {
   if (result === undefined || isConnection(result)) return 'done';
   const { rows = result, status } = Object(result) as SqlResult & Partial<Response>;
-  if (sql !== undefined && Array.isArray(rows)) {
+  const count = countChangedRows(result);
+  if (sql !== undefined && (Array.isArray(rows) || count !== undefined)) {
     if (SQL_CONTROL.test(sql)) return 'done';
-    const count = countChangedRows(result);
-    return isWrite && rows.length === 0 ? `${count} ${count === 1 ? 'row' : 'rows'}` : showValue(rows);
+    return isWrite && !(rows as readonly unknown[]).length
+      ? `${count} ${count === 1 ? 'row' : 'rows'}`
+      : showValue(rows);
   }
   return typeof (result as Partial<Response> | null)?.arrayBuffer === 'function'
     ? `HTTP ${status}`

@@ -1,5 +1,5 @@
 /**
- * One call of an async method in `steps`. It begins when the scheduler picks it, and its step lasts until it settles.
+ * One query, or one call of an async method in `steps`. It begins when the scheduler picks it, and its step lasts until it settles.
  *
  * A call with a callback, such as `db.transaction(async (tx) => …)`, is split: the first step ends when the callback is called,
  * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
@@ -10,10 +10,10 @@ import { isThenable } from '../runtime/value-text.ts';
 import { type CallText, changedNothing, describeError, describeResult, isConnection } from './call-text.ts';
 
 /**
- * All objects in the `steps` option are treated as one shared resource, because two of them may be backed by the same
+ * All databases and objects in `steps` are treated as one shared resource, because two of them may be backed by the same
  * database.
  */
-export const STEPS_RESOURCE = 'steps';
+export const STEPS_RESOURCE = 'databases and `steps`';
 
 const CRASHED = 'the caller has crashed';
 
@@ -30,7 +30,9 @@ export interface CallTerms {
   /** Makes the real call. */
   invoke(args: readonly unknown[]): unknown;
   /** Called with each connection or transaction that the call hands out. */
-  onConnection(connection: object): void;
+  onConnection?(connection: object): void;
+  /** Extracts the part of a result that says what the call did. */
+  readonly summarize?: ((result: unknown) => unknown) | undefined;
 }
 
 export class HeldCall {
@@ -98,7 +100,7 @@ export class HeldCall {
   }
 
   async #invoke(step: Step): Promise<unknown> {
-    const { args, text, invoke, onConnection } = this.#terms;
+    const { args, text, invoke, onConnection, summarize } = this.#terms;
     const callback = findCallback(args);
     const given = callback === undefined ? args : [...args.slice(0, -1), this.#wrapCallback(callback)];
     try {
@@ -113,9 +115,10 @@ export class HeldCall {
       });
       // A method that takes a Node-style callback finishes when it calls the callback, not when it returns.
       if (given !== args && !this.#returnsPromise) return result;
-      if (isConnection(result)) onConnection(result);
-      if (text.isWrite && given === args && !changedNothing(result)) this.#actor.writes.push(text.text);
-      this.#end(() => describeResult(text, result));
+      if (isConnection(result)) onConnection?.(result);
+      const summary = summarize === undefined ? result : summarize(result);
+      if (given === args) this.#noteWrite(summary);
+      this.#end(() => describeResult(text, summary));
       if (step.fault === 'lost reply')
         throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
       return result;
@@ -133,18 +136,24 @@ export class HeldCall {
     }
   }
 
+  #noteWrite(result: unknown): void {
+    const { text, isWrite } = this.#terms.text;
+    const isQuery = this.#lastStep?.usesDatabase === true;
+    if (isWrite && !changedNothing(result)) this.#actor.writes.push({ text, isQuery });
+  }
+
   #wrapCallback(callback: Callback): Callback {
     const actor = this.#actor;
     const { text, onConnection } = this.#terms;
     return (...args) => {
       const [error, result] = args;
       const isNodeStyle = error === undefined || error === null;
-      if (isNodeStyle && text.isWrite && !changedNothing(result)) actor.writes.push(text.text);
+      if (isNodeStyle) this.#noteWrite(result);
       this.#end(() => (isNodeStyle ? describeResult(text, result) : 'begins'));
       // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
       // locks.
       if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED));
-      for (const each of args) if (isConnection(each)) onConnection(each);
+      for (const each of args) if (isConnection(each)) onConnection?.(each);
       if (this.#hasReturned && !this.#returnsPromise)
         return this.#stage.replies.deliver(this.#lastStep, () =>
           this.#stage.run({ actor }, () => callback(...args)),

@@ -12,6 +12,7 @@ import type { Stage } from '../runtime/stage.ts';
 import { isPlainObject, isThenable } from '../runtime/value-text.ts';
 import { describeCall } from './call-text.ts';
 import { type CallTerms, findCallback, HeldCall } from './held-call.ts';
+import { Transactions } from './transactions.ts';
 
 /**
  * The objects whose async method calls are interleaved. Pass an array, or an object whose keys name them in reports.
@@ -52,8 +53,7 @@ export class StepInstruments {
   readonly #patches: Patches;
   readonly #wrappers = new WeakSet<object>();
   readonly #asyncMethods = new Set<string>();
-  /** For each connection with an open SQL transaction, a function that forgets the transaction's recorded writes. */
-  readonly #rollbacks = new WeakMap<object, () => unknown>();
+  readonly #transactions = new Transactions();
 
   constructor(stage: Stage, patches: Patches) {
     this.#stage = stage;
@@ -150,7 +150,8 @@ export class StepInstruments {
         this.#asyncMethods.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
       if (!isAsync) return this.#probe(actor, target, { name, args, invoke });
       const tracked = (given: readonly unknown[]) => {
-        this.#trackTransaction(actor, owner, { name, args, invoke });
+        const { sql } = describeCall(name, args);
+        this.#transactions.track(actor, owner, { sql, rollBack: () => invoke(['ROLLBACK']) });
         return invoke(given);
       };
       return this.#hold(actor, target, { name, args, invoke: tracked });
@@ -215,28 +216,6 @@ export class StepInstruments {
       return held.then(...handlers);
     };
     Object.defineProperty(query, 'then', { value, configurable: true, writable: true });
-  }
-
-  /**
-   * Tracks SQL's BEGIN, COMMIT and ROLLBACK. A rollback discards the writes recorded during the transaction. If the
-   * caller crashes while the transaction is open, it is rolled back.
-   */
-  #trackTransaction(actor: Actor, connection: object, { name, args, invoke }: Call): void {
-    const { sql = '' } = describeCall(name, args);
-    if (/^(begin|start transaction)\b/i.test(sql)) {
-      const writesBefore = actor.writes.length;
-      const forgetWrites = () => actor.writes.splice(writesBefore);
-      this.#rollbacks.set(connection, forgetWrites);
-      actor.onCrash.push(() => {
-        if (this.#rollbacks.get(connection) !== forgetWrites) return undefined;
-        this.#rollbacks.delete(connection);
-        forgetWrites();
-        return invoke(['ROLLBACK']);
-      });
-    } else if (/^(commit|end|rollback(?! to))\b/i.test(sql)) {
-      if (/^rollback/i.test(sql)) this.#rollbacks.get(connection)?.();
-      this.#rollbacks.delete(connection);
-    }
   }
 }
 

@@ -190,3 +190,29 @@ describe('state outside Redis', () => {
     );
   });
 });
+
+describe('a `setup` that was written to run once', () => {
+  it('may number its fixture, and races are still found', async () => {
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    let [orders, key] = [0, ''];
+    const setup = (redis: Redis) => redis.set((key = `order:${++orders}`), 1);
+    const atomic = async (redis: Redis) => (await redis.del(key)) === 1;
+    const racy = async (redis: Redis) => (await redis.exists(key)) === 1 && (await redis.del(key)) >= 0;
+    const add = (redis: Redis) => redis.incr(key);
+    for (const correct of [atomic, add])
+      expect(await explore({ setup, clients: [correct, correct] })).toMatchObject({ isComplete: true });
+    await expect(explore({ setup, clients: [racy, racy, add] })).rejects.toBeInstanceOf(RaceFound);
+  });
+
+  it('may append to an array', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const users: string[] = [];
+    const add = (redis: Redis) => redis.incr('users');
+    await explore({
+      setup: (redis) => redis.set('users', users.push('ann', 'bob')),
+      clients: [add, add],
+      finally: async (redis) => (await redis.get('users')) === '4',
+    });
+    expect(warn.mock.lastCall?.[0]).toContain('`setup` does something different each time');
+  });
+});

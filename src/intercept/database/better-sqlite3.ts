@@ -1,0 +1,71 @@
+/** Hooks for better-sqlite3. Its calls are synchronous, so they can be observed but not delayed. */
+import type { Library, LoadedModule } from '../base/library.ts';
+import type { Patches } from '../base/patches.ts';
+import type { Database, QueryRouter, Row } from './query.ts';
+
+export const BETTER_SQLITE3: Library<QueryRouter> = {
+  packages: ['better-sqlite3'],
+  modules: [{ file: 'lib/index.js', hold: observeStatements }],
+};
+
+interface Sqlite {
+  readonly open: boolean;
+  readonly name: string;
+  prepare(sql: string): Statement;
+  close(): void;
+}
+
+interface Statement {
+  readonly database: Sqlite;
+  readonly source: string;
+  readonly reader: boolean;
+  all(): Row[];
+  run(): unknown;
+}
+
+function observeStatements({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+  const Sqlite = exports as unknown as (new (file: string) => Sqlite) & { readonly prototype: object };
+  if (typeof Sqlite !== 'function') return;
+  // The class of statements isn't exported.
+  const unused = new Sqlite(':memory:');
+  const statements: object = Object.getPrototypeOf(unused.prepare('SELECT 1'));
+  unused.close();
+  for (const name of ['run', 'get', 'all', 'iterate'])
+    patches.wrap(
+      statements,
+      name,
+      (method) =>
+        function (this: Statement, ...values: unknown[]) {
+          const statement = {
+            database: describeDatabase(this.database),
+            text: this.source,
+            values: values.flat(),
+          };
+          return router.runSynchronously(statement, () => method.apply(this, values));
+        },
+    );
+  patches.wrap(
+    Sqlite.prototype,
+    'exec',
+    (exec) =>
+      function (this: Sqlite, text: string) {
+        router.runSynchronously({ database: describeDatabase(this), text }, () => void exec.call(this, text));
+        return this;
+      },
+  );
+}
+
+function describeDatabase(owner: Sqlite): Database {
+  const run = (sql: string): readonly Row[] => {
+    const statement = owner.prepare(sql);
+    if (statement.reader) return statement.all();
+    statement.run();
+    return [];
+  };
+  return {
+    owner,
+    name: owner.name,
+    isClosed: () => !owner.open,
+    open: () => ({ kind: 'sqlite', isEmbedded: true, run }),
+  };
+}

@@ -1,0 +1,66 @@
+/** Hooks for PGlite, the PostgreSQL that runs in the same process on a single connection. */
+import { findPrototype, type Library, type LoadedModule } from '../base/library.ts';
+import type { Method, Patches } from '../base/patches.ts';
+import type { Database, QueryRouter, Row } from './query.ts';
+
+export const PGLITE: Library<QueryRouter> = {
+  packages: ['@electric-sql/pglite'],
+  modules: [
+    { file: 'dist/index.cjs', hold: holdQueries },
+    { file: 'dist/index.js', isEsModule: true, hold: holdQueries },
+  ],
+};
+
+interface PGlite {
+  readonly closed: boolean;
+  exec(sql: string): Promise<readonly { readonly rows: readonly Row[] }[]>;
+}
+
+function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+  const prototype = findPrototype(exports, 'PGlite');
+  if (prototype === undefined) return;
+  const hold = (method: Method, owner?: PGlite) =>
+    function (this: PGlite, sql: string | readonly string[], ...rest: unknown[]) {
+      return router.send({
+        database: describeDatabase(owner ?? this),
+        connection: this,
+        text: [sql].flat().reduce((text, part, at) => `${text}$${at}${part}`),
+        values: typeof sql === 'string' ? rest[0] : rest,
+        run: async () => method.call(this, sql, ...rest),
+        rollBack: () => this.exec('ROLLBACK'),
+      });
+    };
+  for (const name of ['query', 'exec']) patches.wrap(prototype, name, hold);
+  patches.wrap(
+    prototype,
+    'transaction',
+    (transaction) =>
+      function (this: PGlite, body: Method) {
+        const callback = (own: Record<string, Method>) => {
+          for (const name of ['query', 'exec', 'sql']) own[name] &&= hold(own[name], this);
+          return body(own);
+        };
+        const run = async (wrapped?: Method) => transaction.call(this, wrapped);
+        const database = describeDatabase(this);
+        return router.send({
+          database,
+          connection: undefined,
+          text: 'transaction',
+          isWrite: false,
+          isInTransaction: true,
+          callback,
+          run,
+        });
+      },
+  );
+}
+
+function describeDatabase(owner: PGlite): Database {
+  const run = async (sql: string) => (await owner.exec(sql)).at(-1)?.rows ?? [];
+  return {
+    owner,
+    name: 'PGlite',
+    isClosed: () => owner.closed,
+    open: () => ({ kind: 'postgres', isEmbedded: true, run }),
+  };
+}

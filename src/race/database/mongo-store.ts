@@ -1,0 +1,34 @@
+/** Reads and restores the documents of a MongoDB database. */
+import type { MongoDatabase } from '../../intercept/database/query.ts';
+import { checkSizes, findChangedTables, MAX_ROWS, type Store, type Tables } from './store.ts';
+
+/** Keeps the BSON type of every value, so that a restored document is identical. */
+const EXACTLY = { promoteValues: false, bsonRegExp: true, limit: MAX_ROWS + 1 };
+
+export function createMongoStore(database: MongoDatabase): Store {
+  const read = async (): Promise<Tables> => {
+    const collections = await database.listCollections({ type: 'collection' }, { nameOnly: true }).toArray();
+    const tables = new Map();
+    for (const { name } of collections.filter((each) => !each.name.startsWith('system.')))
+      tables.set(name, {
+        rows: await database.collection(name).find({}, EXACTLY).toArray(),
+        idColumns: new Map(),
+      });
+    return tables;
+  };
+  const save = async () => {
+    const saved = await read();
+    checkSizes(saved);
+    return async () => {
+      // A collection that has been dropped must be filled again too.
+      const dropped = [...saved.keys()].map((name) => [name, { rows: [], idColumns: new Map() }] as const);
+      for (const name of findChangedTables(saved, new Map([...dropped, ...(await read())]))) {
+        const { rows = [] } = saved.get(name) ?? {};
+        await database.collection(name).deleteMany({});
+        if (rows.length > 0)
+          await database.collection(name).insertMany(rows, { bypassDocumentValidation: true });
+      }
+    };
+  };
+  return { read, save, close: () => {} };
+}

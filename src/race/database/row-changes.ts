@@ -1,0 +1,74 @@
+/**
+ * Works out which rows the callers have changed, in a form that can be compared between schedules. Only the difference
+ * to the rows after `setup` counts, and generated IDs are normalised, because a sequence never hands out a number twice.
+ */
+import type { Row } from '../../intercept/database/query.ts';
+import { MAX_ROWS, showRow, type Tables } from './store.ts';
+
+/** A row that has appeared (1) or disappeared (-1). An update is one of each. */
+export interface RowChange {
+  readonly table: string;
+  readonly count: 1 | -1;
+  /** Each column's value as JSON. */
+  readonly values: Readonly<Record<string, string>>;
+}
+
+const NEW_ID = '"<new>"';
+
+export class RowChanges {
+  /** The tables that have too many rows to be compared. */
+  readonly tooLarge = new Set<string>();
+  /** Each table's generated IDs after the first `setup`, in ascending order. */
+  readonly #firstIds = new Map<string, readonly string[]>();
+
+  find(before: Tables, after: Tables): readonly RowChange[] {
+    const ids = this.#mapIds(before);
+    return [...new Set([...before.keys(), ...after.keys()])].flatMap((table) => {
+      const [old, current] = [before.get(table), after.get(table)];
+      if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS) this.tooLarge.add(table);
+      if (this.tooLarge.has(table)) return [];
+      const showValue = (column: string, value: unknown) => {
+        const known = ids.get((current ?? old)?.idColumns.get(column) ?? '');
+        return known === undefined || value === null ? showRow(value) : (known.get(showRow(value)) ?? NEW_ID);
+      };
+      const toChange = (count: 1 | -1) => (row: Row) => {
+        const values = Object.entries(row).map(([column, value]) => [column, showValue(column, value)]);
+        return { table, count, values: Object.fromEntries(values) };
+      };
+      const [oldRows = [], rows = []] = [old?.rows, current?.rows];
+      return [...subtract(rows, oldRows).map(toChange(1)), ...subtract(oldRows, rows).map(toChange(-1))];
+    });
+  }
+
+  /** For each table that generates IDs, maps the IDs of its existing rows to those of the first schedule. */
+  #mapIds(tables: Tables): ReadonlyMap<string, ReadonlyMap<string, string>> {
+    const maps = new Map<string, ReadonlyMap<string, string>>();
+    for (const [name, { rows, idColumns }] of tables) {
+      const [column] = [...idColumns].find(([, source]) => source === name) ?? [];
+      if (column === undefined || rows.length > MAX_ROWS) continue;
+      const ids = rows
+        .map((row) => row[column])
+        .sort((a, b) => Number(a) - Number(b))
+        .map(showRow);
+      const first = this.#firstIds.get(name) ?? ids;
+      this.#firstIds.set(name, first);
+      // If rows pile up, count from the end, because the callers work on those that `setup` has just added.
+      const byPosition = (at: number) =>
+        first[at - ids.length + first.length] ?? `"<${ids.length - at} from last>"`;
+      const lasting = new Set(first);
+      maps.set(name, new Map(ids.map((id, at) => [id, lasting.has(id) ? id : byPosition(at)])));
+    }
+    return maps;
+  }
+}
+
+function subtract(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
+  const counts = new Map<string, number>();
+  for (const text of others.map(showRow)) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return rows.filter((row) => {
+    const text = showRow(row);
+    const count = counts.get(text) ?? 0;
+    counts.set(text, count - 1);
+    return count <= 0;
+  });
+}

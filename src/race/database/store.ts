@@ -1,0 +1,46 @@
+/** Reads and restores the rows of a database, or the documents of MongoDB. */
+import type { Row } from '../../intercept/database/query.ts';
+
+/** The most rows of one table that are compared or restored. */
+export const MAX_ROWS = 2_000;
+
+export interface Table {
+  /** Up to `MAX_ROWS` + 1 rows. */
+  readonly rows: readonly Row[];
+  /**
+   * For each column of IDs, the table that generates them: this one for a serial column, or the one to which a foreign
+   * key refers.
+   */
+  readonly idColumns: ReadonlyMap<string, string>;
+}
+
+export type Tables = ReadonlyMap<string, Table>;
+
+export interface Store {
+  read(): Promise<Tables>;
+  /**
+   * Remembers the data, and returns a function that restores it.
+   * @throws Error if it couldn't be restored exactly. Nothing has been changed then.
+   */
+  save(): Promise<() => Promise<void>>;
+  /** Counts the queries that wait for a lock, if the database can tell. */
+  readonly countBlocked?: (() => Promise<number>) | undefined;
+  close(): unknown;
+}
+
+/** @throws Error if a table is too large to be restored before every schedule */
+export function checkSizes(tables: Tables): void {
+  for (const [name, { rows }] of tables)
+    if (rows.length > MAX_ROWS) throw new Error(`${name} has more than ${MAX_ROWS} rows`);
+}
+
+export function findChangedTables(saved: Tables, current: Tables): readonly string[] {
+  const text = (table: Table | undefined) => (table?.rows ?? []).map(showRow).sort().join();
+  return [...current.keys()].filter((name) => text(saved.get(name)) !== text(current.get(name)));
+}
+
+export function showRow(row: unknown): string {
+  return (
+    JSON.stringify(row, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value)) ?? 'null'
+  );
+}

@@ -1,0 +1,35 @@
+/**
+ * Follows the transactions on database connections. A rollback discards the writes that were recorded during the
+ * transaction, and the transaction of a caller that crashes is rolled back.
+ */
+import type { Actor } from '../runtime/actor.ts';
+
+interface Statement {
+  readonly sql: string | undefined;
+  /** Set if the statement is known to be part of a transaction, whose start may not have been seen. */
+  readonly isInTransaction?: boolean;
+  rollBack?(): unknown;
+}
+
+export class Transactions {
+  /** For each connection with an open transaction, its caller and the number of writes that it had made before. */
+  readonly #open = new WeakMap<object, { readonly actor: Actor; readonly writesBefore: number }>();
+
+  /** Call this before a statement runs. */
+  track(actor: Actor, connection: object, { sql = '', isInTransaction, rollBack }: Statement): void {
+    const open = this.#open.get(connection);
+    if (/^(commit|end|rollback(?! to))\b/i.test(sql)) {
+      if (/^rollback/i.test(sql)) open?.actor.writes.splice(open.writesBefore);
+      this.#open.delete(connection);
+    } else if (/^(begin|start transaction)\b/i.test(sql) || (isInTransaction && open?.actor !== actor)) {
+      const own = { actor, writesBefore: actor.writes.length };
+      this.#open.set(connection, own);
+      actor.onCrash.push(() => {
+        if (this.#open.get(connection) !== own) return undefined;
+        this.#open.delete(connection);
+        actor.writes.splice(own.writesBefore);
+        return rollBack?.();
+      });
+    }
+  }
+}
