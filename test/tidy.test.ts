@@ -290,7 +290,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|base\/debug\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
+    /^(cli\/|editor\/|base\/debug\/|base\/memory\/heap|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [

@@ -3,7 +3,7 @@
  * scripts and writes must be stopped before that. Garbage is collected before reporting a shortage, so that nothing is
  * refused merely because of uncollected garbage.
  */
-import { v8, vm } from '../../platform/node.ts';
+import { process, v8, vm } from '../../platform/node.ts';
 import { RealWorld } from '../world.ts';
 
 /** Fraction of the heap that is kept free. V8 aborts when the heap stays over 80% full after several collections. */
@@ -19,9 +19,21 @@ const RESERVED_PAGES = 1 / 10;
  * of the heap limit.
  */
 const FEW_PAGES = 0.7;
-/** The young generation's share of the heap limit: three times V8's default semi-space size. */
+/** The young generation's share of the heap limit: three times Node 20's default semi-space size. */
 const YOUNG_BYTES = 48 * 2 ** 20;
+/**
+ * Node 24 adds 192 MiB for the young generation to the heap limit, which long-lived data can't use. With a small
+ * `--max-old-space-size`, that would exceed the reserve, so the limit is capped at what it is in Node 20.
+ */
+const MAX_LIMIT_BYTES = oldSpaceBytes() + YOUNG_BYTES;
 const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);
+
+/** Returns the value of `--max-old-space-size`, which V8 has no function for, or Infinity if it isn't set. */
+function oldSpaceBytes(): number {
+  const flags = `${process.env.NODE_OPTIONS} ${process.execArgv?.join(' ')}`;
+  const [, megabytes] = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1) ?? [];
+  return Number(megabytes) * 2 ** 20 || Number.POSITIVE_INFINITY;
+}
 
 /**
  * Returns how many more bytes may be used, excluding the reserve. Garbage counts as used, but is collected first if
@@ -34,7 +46,8 @@ export function heapRoomBytes(neededBytes = 0): number {
 }
 
 function uncollectedRoom(): number {
-  const { heap_size_limit: limit, used_heap_size: used, total_heap_size: pages } = v8.getHeapStatistics();
+  const { heap_size_limit: size, used_heap_size: used, total_heap_size: pages } = v8.getHeapStatistics();
+  const limit = Math.min(size, MAX_LIMIT_BYTES);
   const room = limit * (1 - RESERVED) - used;
   return pages < limit * FEW_PAGES ? room : Math.min(room, oldPagesRoom(limit - YOUNG_BYTES));
 }
@@ -51,7 +64,7 @@ function oldPagesRoom(limit: number): number {
 
 /** Returns the maximum size of the heap. */
 export function heapLimitBytes(): number {
-  return v8.getHeapStatistics().heap_size_limit;
+  return Math.min(v8.getHeapStatistics().heap_size_limit, MAX_LIMIT_BYTES);
 }
 
 /** Returns the number of heap bytes in use, including garbage. */
