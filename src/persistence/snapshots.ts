@@ -272,7 +272,7 @@ export class Snapshots implements Persistence {
     const isLogged = this.#flushLog();
     if (path === undefined) return wanted !== 'save';
     if (wanted === 'nosave') return true;
-    if (this.#isEvicted && !this.#lacksChanges) return true;
+    if (wanted === undefined && this.#isEvicted && !this.#lacksChanges) return true;
     if (!isLogged) return false;
     if (wanted === undefined && !this.#isSavedAtEnd) return true;
     if (wanted === undefined && !this.#hasChanged && existsSync(path)) return true;

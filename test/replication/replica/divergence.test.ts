@@ -1,7 +1,8 @@
 /** A replica that can't apply a write stops, says why, and isn't promoted without a word. */
 import { createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Engine } from '../../../src/index.ts';
+import { bytes } from '../../../src/base/bytes.ts';
+import { Cluster, type ClusterNode, Engine, ReplicaSet, type ReplicaSetNode } from '../../../src/index.ts';
 import { infoOf, startPair } from '../../support/replication/engines.ts';
 import { until } from '../../support/until.ts';
 import { encodeCommands } from '../../support/wire/encode-commands.ts';
@@ -124,4 +125,33 @@ it('a replica in the same process is not counted by WAIT after a failed write, a
   expect(replica.call('LRANGE', 'k', 0, -1)).toEqual(['element']);
   expect(infoOf(replica)).toMatchObject({ master_link_status: 'up', slave_priority: '100' });
   expect(master.call('WAIT', 0, 0)).toBe(1);
+});
+
+describe('a failover passes over a replica that has stopped', () => {
+  /** Makes a replica fail at its master's next write, and then turns it into the preferred candidate. */
+  function diverge(master: Engine, replica: Engine): void {
+    replica.core.keyspace.databases[0]?.replace(bytes('k'), bytes('text'));
+    master.call('LPUSH', 'k', 'element');
+    replica.call('CONFIG', 'SET', 'replica-priority', 1);
+    expect(infoOf(replica).replica_error).toContain('WRONGTYPE');
+  }
+
+  it('with sentinels', async () => {
+    await using group = await ReplicaSet.start({ replicas: 2, clock: 'manual' });
+    const [stopped, healthy] = group.replicas as [ReplicaSetNode, ReplicaSetNode];
+    diverge(group.master.engine, stopped.engine);
+    await group.master.kill();
+    await group.advance(5000);
+    expect(group.master).toBe(healthy);
+  });
+
+  it('in a cluster, even if it is the only one', async () => {
+    await using cluster = await Cluster.start({ masters: 3, replicas: 1, clock: 'manual' });
+    const master = cluster.masterOf('k');
+    const [stopped] = cluster.replicasOf(master) as [ClusterNode];
+    diverge(master.engine, stopped.engine);
+    await master.kill();
+    await cluster.advance(5000);
+    expect(infoOf(stopped.engine).role).toBe('slave');
+  });
 });
