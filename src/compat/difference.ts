@@ -205,6 +205,8 @@ export const DIFFERENCES = {
   countsPastAsExpired: ['8.8', NEVER],
   /** INFO's keyspace section counts the hashes that have fields with a TTL. */
   countsExpiringHashes: ['8.8', NEVER],
+  /** COMMAND GETKEYSANDFLAGS says that a SET with a condition such as IFEQ reads its key. */
+  readsComparedKey: ['8.4', NEVER],
   /** ACL CAT lists the category `array`. */
   listsArrayCategory: ['8.8', NEVER],
   /** RENAME and MOVE reset the key's LRU/LFU data, as if it were new. */

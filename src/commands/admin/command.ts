@@ -124,7 +124,7 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
     const positions = keyPositions([spec], loose?.request ?? request);
     const isMiscounted = positions === undefined || (positions.length === 0 && spec.find.kind === 'keynum');
     if (isMiscounted && !mayNameNone(found)) throw INVALID_ARGUMENTS;
-    const flags = loose === undefined ? (spec.flagsOf?.(request) ?? spec.flags) : '';
+    const flags = loose === undefined ? (spec.flagsOf?.(request, server.compat) ?? spec.flags) : '';
     for (const position of positions ?? []) keys.push({ key: request[position] as ByteString, flags });
   }
   if (keys.length === 0 && !mayNameNone(found)) throw INVALID_ARGUMENTS;

@@ -34,10 +34,11 @@ export const set = command(
       {
         ...keyAt(1, 'RW ACCESS UPDATE VARIABLE_FLAGS'),
         notes: 'RW and ACCESS due to the optional `GET` argument',
-        flagsOf: (argv) => {
+        flagsOf: (argv, compat) => {
           const options = argv.slice(3);
           if (options.some((word) => isWord(word, 'GET'))) return 'RW ACCESS UPDATE';
-          return options.some((word) => /^ifd?(eq|ne)$/i.test(word)) ? 'RW UPDATE' : 'OW UPDATE';
+          const isRead = compat?.readsComparedKey && options.some((word) => /^ifd?(eq|ne)$/i.test(word));
+          return isRead ? 'RW UPDATE' : 'OW UPDATE';
         },
       },
     ],

@@ -23,7 +23,7 @@ export interface KeySpec {
   /** Key flags, separated by spaces, such as `RW ACCESS UPDATE`. */
   readonly flags: string;
   /** Computes the flags when they depend on the request (VARIABLE_FLAGS), as for SET with or without GET. */
-  readonly flagsOf?: (argv: readonly ByteString[]) => string;
+  readonly flagsOf?: (argv: readonly ByteString[], compat?: { readonly readsComparedKey: boolean }) => string;
   readonly begin: Begin;
   readonly find: Find;
   readonly notes?: string;

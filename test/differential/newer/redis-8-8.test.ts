@@ -137,6 +137,7 @@ differential(
         'return cjson.decode_array_with_array_mt()',
       ].map((source) => exact('EVAL', source, 0)),
     ],
+    ['the key flags of a conditional SET', 'COMMAND GETKEYSANDFLAGS SET a b IFEQ c'],
     [
       'settings',
       ...inTurn(`
