@@ -33,12 +33,7 @@ export function reportLuaDifference({ at, fact }: Difference, services: Services
     .ask(at, (target) => (target.runsLua54 ? fact : undefined))
     .map(({ target }) => target.text);
   if (names.length > 0)
-    services.report(
-      'differs-on-target',
-      at,
-      `${names.join(' and ')} runs Lua 5.4 instead of 5.1: ${fact.note}`,
-      { inLua54: fact },
-    );
+    services.report('differs-on-target', at, `on ${names.join(' and ')}, ${fact.note}`, { inLua54: fact });
 }
 
 /** Reports a script that uses no keys, on targets that require at least one. */
