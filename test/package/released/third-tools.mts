@@ -1,7 +1,7 @@
 /** Written for the third release: members that later left the types, a project's lint settings, and the race explorer. */
 import { type ClusterNode, Engine, type SentinelNode } from 'tidelock';
 import { lintScript } from 'tidelock/lint';
-import { explore, RaceFound } from 'tidelock/race';
+import { type ExploreOptions, explore, RaceFound } from 'tidelock/race';
 import { type EmbeddedEngine, Redlock } from 'tidelock/redlock';
 
 const engine = new Engine();
@@ -32,3 +32,11 @@ const race = await explore({ clients: [addOne, addOne] }).catch((error: unknown)
 console.log(race instanceof RaceFound); // true
 const again = await explore({ clients: [addOne, addOne], order: 'abba' }).catch((error: unknown) => error);
 console.log(again instanceof RaceFound); // true
+
+const lua = "return redis.call('DECR', KEYS[1])";
+const take: ExploreOptions['clients'][number] = (redis) => {
+  redis.defineCommand('take', { lua, numberOfKeys: 1 });
+  return redis.take('seats');
+};
+console.log((await explore({ clients: [take, take] })).isComplete); // true
+export const inline = () => explore({ clients: [(redis) => redis.take('seats')] });
