@@ -1,5 +1,9 @@
 /** Model-checks the locks with small bounds, and checks that each assumption and each safeguard is needed. */
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { loadScripts } from '../../src/redlock/instance/script.ts';
+import { SEED } from '../support/seed.ts';
+import { checkBatches } from './batch.ts';
 import { AUDITED_MUTANTS } from './mutant.ts';
 import { explain } from './report.ts';
 import { HALF_WARM, type Outline, scenarioOf, scenariosOf, WARM } from './scenario.ts';
@@ -13,6 +17,11 @@ it.each(scenariosOf('small'))('no property is violated: $name', async (scenario)
   const { counterexample, states } = await search(scenario, { caches });
   if (counterexample !== undefined) expect.fail((await explain(scenario, counterexample)).text);
   expect(states).toBeGreaterThan(20);
+});
+
+it('a batch of requests has the same effect as its requests one at a time', () => {
+  const result = checkBatches(loadScripts(), { seed: Number(SEED), runner: caches.runner });
+  expect(fc.defaultReportMessage(result)).toBeUndefined();
 });
 
 const HELD = 'c1 tries to acquire';
@@ -77,14 +86,19 @@ const NEEDS: Record<Assumption, readonly [Property, Partial<Outline>]> = {
   ],
   'clock-after-loss': [
     'increasing tokens',
-    { setup: [...HALF_WARM, HELD], moves: ['release', 'restart behind'], goal: 'lock', small: [1, 1, 0, 0] },
+    {
+      setup: [...HALF_WARM, HELD],
+      moves: ['release', 'restart behind'],
+      goals: ['lock'],
+      small: [1, 1, 0, 0],
+    },
   ],
   'token-rate': [
     'increasing tokens',
     {
       setup: HALF_WARM,
       moves: ['try', 'release', 'flood', 'restart older'],
-      goal: 'lock',
+      goals: ['lock'],
       small: [2, 2, 0, 0],
     },
   ],
@@ -104,7 +118,7 @@ const NEEDS: Record<Assumption, readonly [Property, Partial<Outline>]> = {
 };
 
 function scenarioFor(assumption: Assumption, changes: Partial<Outline> = {}) {
-  return scenarioOf('one server, clocks', 'small', { ...NEEDS[assumption][1], ...changes });
+  return scenarioOf('one server, clocks', 'small', { goals: [], ...NEEDS[assumption][1], ...changes });
 }
 
 describe.each(ASSUMPTIONS)('the assumption %s', (assumption) => {

@@ -1,7 +1,7 @@
 /**
  * Mutation testing of the lock scripts, without example tests:
  *   npm run lab -- script-mutants [--count 120] [--seed 1] [--only NUMBER,NUMBER…] [--large]
- * Each mutant of a random sample is searched by the model checker, and then run in the lab, on plans from fast-check.
+ * Each mutant of a random sample is searched by the model checker, and then tested with fast-check: batches, and plans for the lab.
  * test/model/mutants.md explains the survivors.
  */
 import { parseArgs } from 'node:util';
@@ -13,6 +13,7 @@ import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
 import { run } from '../../src/lab/run/run.ts';
 import { planner } from '../../src/lab/search/plan-arbitrary.ts';
 import { loadScripts, type ScriptName, type Scripts } from '../../src/redlock/instance/script.ts';
+import { checkBatches } from './batch.ts';
 import { allMutants } from './mutant.ts';
 import { scenariosOf } from './scenario.ts';
 import { newCaches, search } from './search.ts';
@@ -54,6 +55,7 @@ async function inModel(scripts: Scripts): Promise<string | undefined> {
 }
 
 async function inLab(scripts: Scripts): Promise<string | undefined> {
+  if (checkBatches(scripts, { seed: 1, runner: caches.runner }).failed) return 'the property of batches';
   for (let seed = 1; seed <= LAB_SEEDS; seed++) {
     const adapter = tidelockAdapter({ ...KINDS[seed % KINDS.length], without: { scripts } });
     const { violations } = checkHistory(await run({ seed, plan: planOf(seed), adapter, pool }));

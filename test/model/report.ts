@@ -61,7 +61,7 @@ export async function explain(
   const moves = found.choices.map(
     ({ label, delays }) => `${label}${delays.length > 0 ? ', and a message is delayed' : ''}`,
   );
-  const steps = [...moves, ...(found.isLiveness ? ['all faults end'] : [])];
+  const steps = [...moves, ...(found.goal !== undefined ? ['all faults end'] : [])];
   const text = [
     `${scenario.name}: "${found.property}" is violated.`,
     ...(scenario.setup.length > 0 ? [`Setup: ${spellOutNames(scenario.setup.join('; '))}`] : []),

@@ -13,12 +13,12 @@ type Bounds = readonly [calls: number, faults: number, delays: number, waits: nu
 export interface Outline extends Partial<Deployment>, Record<Size, Bounds> {
   readonly setup: readonly string[];
   readonly moves: readonly MoveKind[];
-  readonly goal?: Goal;
+  readonly goals?: readonly Goal[];
 }
 
 const DEFAULTS: Deployment = {
   ...{ servers: 1, clients: 2, isCluster: false, fast: 'servers', onLoss: 'resend', identity: 'all' },
-  ...{ clocksMs: [0, -3_000], isSynced: false, options: {}, periodMs: 60_000 },
+  ...{ clocksMs: [0, -3_000], isSynced: false, options: {}, firstOptions: {}, periodMs: 60_000 },
 };
 const THREE = { servers: 3, clocksMs: [0, 2_000, -3_000] };
 
@@ -37,14 +37,14 @@ const OUTLINES = {
   'one server, restarts': {
     setup: HALF_WARM,
     moves: ['try', 'extend', 'release', ...RESTARTS, 'pause', 'wait', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 1, 0, 1],
     large: [3, 2, 0, 1],
   },
   'one server, first use': {
     setup: [],
     moves: ['try', 'release', ...RESTARTS, 'save', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 1, 1, 0],
     large: [3, 2, 1, 0],
   },
@@ -57,7 +57,7 @@ const OUTLINES = {
   'one server, lost messages': {
     setup: WARM,
     moves: ['try', 'extend', 'release', 'cancel', 'reset', 'kill', 'wait', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 1, 1, 1],
     large: [3, 1, 2, 1],
   },
@@ -65,7 +65,7 @@ const OUTLINES = {
     onLoss: 'reject',
     setup: WARM,
     moves: ['try', 'extend', 'release', 'reset', 'restart', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 1, 1, 0],
     large: [3, 2, 1, 1],
   },
@@ -73,13 +73,14 @@ const OUTLINES = {
     onLoss: 'drop',
     setup: WARM,
     moves: ['try', 'extend', 'release', 'reset', 'restart', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 1, 1, 0],
     large: [3, 2, 1, 1],
   },
   'one server, clocks': {
     setup: WARM,
     moves: ['try', 'extend', 'pause', 'suspend', 'set back', 'wait', 'wait for a deadline'],
+    goals: ['extension'],
     small: [2, 1, 0, 1],
     large: [3, 1, 1, 2],
   },
@@ -94,7 +95,7 @@ const OUTLINES = {
       'wait long',
       'wait for a counter to expire',
     ],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 2, 0, 0],
     large: [3, 3, 0, 1],
   },
@@ -113,15 +114,46 @@ const OUTLINES = {
       'wait',
       'wait for a deadline',
     ],
-    goal: 'lock',
+    goals: ['lock'],
     small: [1, 1, 0, 1],
     large: [2, 1, 1, 1],
+  },
+  'one server, frozen waiter': {
+    clients: 3,
+    setup: [...WARM, 'c1 tries to acquire', 'c2 acquires', 'c3 acquires'],
+    moves: ['hand over', 'pause', 'kill', 'release', 'wait longer'],
+    goals: ['lock'],
+    small: [1, 1, 0, 1],
+    large: [2, 2, 1, 2],
+  },
+  'one server, fair lock': {
+    clients: 3,
+    setup: [...WARM, 'c1 acquires fairly', 'c3 acquires fairly'],
+    moves: ['fair', 'hand over', 'cancel', 'pause', 'restart older', 'wait longer'],
+    goals: ['lock'],
+    small: [3, 0, 0, 1],
+    large: [3, 1, 1, 1],
+  },
+  'one server, unnoticed restart': {
+    setup: [...HALF_WARM, ...turn('c1'), ...turn('c1'), 'c1 is killed'],
+    moves: ['try', ...RESTARTS, 'wait', 'wait very long'],
+    goals: ['lock'],
+    small: [1, 1, 0, 2],
+    large: [2, 2, 1, 2],
+  },
+  'one server, one client with maxTtlMs': {
+    firstOptions: { maxTtlMs: 60_000 },
+    setup: [...turn('c2'), ...HALF_WARM],
+    moves: ['try', 'restart', 'restart older', 'wait for a deadline'],
+    goals: ['lock'],
+    small: [1, 1, 0, 1],
+    large: [3, 2, 1, 1],
   },
   'one server, readers': {
     clients: 3,
     setup: WARM,
     moves: ['try', 'read', 'read long', 'extend', 'release', 'restart older', 'wait', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock', 'readers', 'extension'],
     small: [2, 1, 0, 0],
     large: [4, 1, 0, 1],
   },
@@ -129,7 +161,7 @@ const OUTLINES = {
     clients: 3,
     setup: [...WARM, 'c1 tries to read for a minute'],
     moves: ['try', 'read', 'acquire', 'extend', 'release', 'restart older', 'wait long'],
-    goal: 'lock',
+    goals: ['lock', 'readers'],
     small: [1, 1, 0, 1],
     large: [3, 1, 0, 2],
   },
@@ -147,7 +179,7 @@ const OUTLINES = {
       'wait',
       'wait for a deadline',
     ],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 0, 0, 1],
     large: [3, 1, 1, 1],
   },
@@ -164,14 +196,14 @@ const OUTLINES = {
       'wait',
       'wait for a deadline',
     ],
-    goal: 'lock',
+    goals: ['lock', 'extension'],
     small: [2, 0, 0, 1],
     large: [3, 1, 0, 2],
   },
   'one server, tickets': {
     setup: TICKET,
     moves: ['adopt', 'cancel', 'release', 'restart', 'cut', 'wait', 'wait long'],
-    goal: 'ticket',
+    goals: ['ticket'],
     small: [2, 0, 1, 1],
     large: [3, 1, 1, 1],
   },
@@ -190,7 +222,7 @@ const OUTLINES = {
   'one server, jobs': {
     setup: [],
     moves: ['job', 'restart', 'kill', 'reset', 'wait for a tick'],
-    goal: 'job',
+    goals: ['job'],
     small: [3, 0, 0, 2],
     large: [3, 1, 1, 1],
   },
@@ -198,7 +230,7 @@ const OUTLINES = {
     periodMs: 5_000,
     setup: WARM,
     moves: ['job', ...RESTARTS, 'wait for a tick', 'wait for a deadline'],
-    goal: 'job',
+    goals: ['job'],
     small: [2, 1, 0, 1],
     large: [3, 2, 0, 1],
   },
@@ -206,7 +238,7 @@ const OUTLINES = {
     isSynced: true,
     setup: HALF_WARM,
     moves: ['try', 'release', 'restart', 'restart empty', 'failover', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [2, 2, 0, 0],
     large: [3, 2, 1, 0],
   },
@@ -222,7 +254,7 @@ const OUTLINES = {
       'pause',
       'wait for a deadline',
     ],
-    goal: 'lock',
+    goals: ['lock'],
     small: [1, 2, 0, 1],
     large: [3, 2, 0, 1],
   },
@@ -252,7 +284,7 @@ const OUTLINES = {
     ...THREE,
     setup: WARM_THREE,
     moves: ['try', 'release', 'crash', ...RESTARTS, 'wait long'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [1, 2, 0, 0],
     large: [2, 2, 0, 1],
   },
@@ -260,7 +292,7 @@ const OUTLINES = {
     ...THREE,
     setup: [],
     moves: ['try', 'release', 'restart empty', 'kill', 'wait'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [1, 1, 1, 0],
     large: [2, 1, 1, 1],
   },
@@ -268,7 +300,7 @@ const OUTLINES = {
     ...THREE,
     setup: WARM_THREE,
     moves: ['try', 'extend', 'release', 'reset', 'wait', 'wait for a deadline'],
-    goal: 'lock',
+    goals: ['lock', 'extension'],
     small: [2, 0, 1, 1],
     large: [2, 1, 2, 1],
   },
@@ -276,6 +308,7 @@ const OUTLINES = {
     ...THREE,
     setup: [...WARM_THREE, 'c1 tries to acquire for a minute'],
     moves: ['try', 'force', 'restart older', 'restart empty', 'crash', 'wait', 'wait long'],
+    goals: ['extension'],
     small: [1, 2, 0, 0],
     large: [1, 3, 0, 1],
   },
@@ -284,16 +317,33 @@ const OUTLINES = {
     clients: 3,
     setup: [...WARM_THREE, 'c1 tries to acquire', 'c2 acquires'],
     moves: ['acquire', 'release', 'hand over', 'cancel', 'restart older', 'wait'],
-    goal: 'lock',
+    goals: ['lock'],
     small: [1, 0, 1, 1],
     large: [2, 1, 1, 1],
+  },
+  'three servers, readers': {
+    ...THREE,
+    setup: [...WARM_THREE, 'c1 tries to read'],
+    moves: ['try', 'read', 'release', 'restart older', 'wait'],
+    goals: ['lock', 'extension'],
+    small: [1, 1, 0, 1],
+    large: [2, 1, 1, 1],
+  },
+  'three servers, unequal counters': {
+    ...THREE,
+    clients: 3,
+    setup: [...WARM_THREE, 'i1 restarts with all its data', '12000 ms pass'],
+    moves: ['try', 'read', 'release', 'crash', 'kill', 'wait'],
+    goals: ['lock'],
+    small: [2, 1, 0, 0],
+    large: [3, 1, 1, 0],
   },
   'three servers, tickets': {
     ...THREE,
     clients: 3,
     setup: TICKET,
     moves: ['adopt', 'cancel', 'release', 'restart', 'wait'],
-    goal: 'ticket',
+    goals: ['ticket'],
     small: [2, 0, 1, 0],
     large: [3, 1, 1, 0],
   },
@@ -301,7 +351,7 @@ const OUTLINES = {
     ...THREE,
     setup: WARM_THREE,
     moves: ['job', 'crash', 'restart', 'wait for a tick'],
-    goal: 'job',
+    goals: ['job'],
     small: [1, 0, 1, 1],
     large: [2, 1, 1, 1],
   },
@@ -320,10 +370,17 @@ const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Deployment>])[
 ];
 
 export function scenarioOf(name: ScenarioName, size: Size, changes: Partial<Outline> = {}): Scenario {
-  const { setup, moves, goal, small, large, ...deployment }: Outline = { ...OUTLINES[name], ...changes };
+  const {
+    setup,
+    moves,
+    goals = [],
+    small,
+    large,
+    ...deployment
+  }: Outline = { ...OUTLINES[name], ...changes };
   const [calls, faults, delays, waits] = size === 'small' ? small : large;
   const bounds: Budget = { calls, faults, delays, waits, saves: 1 };
-  return { name, deployment: { ...DEFAULTS, ...deployment }, setup, moves, bounds, goal };
+  return { name, deployment: { ...DEFAULTS, ...deployment }, setup, moves, bounds, goals };
 }
 
 export function scenariosOf(size: Size): readonly Scenario[] {

@@ -25,8 +25,8 @@ export interface Scenario {
   readonly setup: readonly string[];
   readonly moves: readonly MoveKind[];
   readonly bounds: Budget;
-  /** The liveness property that is checked from every state. */
-  readonly goal?: Goal | undefined;
+  /** The liveness properties that are checked from every state. */
+  readonly goals: readonly Goal[];
 }
 
 /** A move, and the numbers of the deliveries after it that are delayed. */
@@ -37,8 +37,8 @@ export interface Choice {
 
 export interface Counterexample extends Violation {
   readonly choices: readonly Choice[];
-  /** Whether the liveness check that follows the choices is what fails. */
-  readonly isLiveness: boolean;
+  /** The liveness check that fails after the choices, if they are safe themselves. */
+  readonly goal: Goal | undefined;
 }
 
 export interface SearchOptions extends Subject {
@@ -92,7 +92,7 @@ export function replay(
       yield;
       const run = start(scenario, options, observer);
       for (const choice of found.choices) follow(run, scenario.moves, choice);
-      if (found.isLiveness && scenario.goal !== undefined) PROBES[scenario.goal](run);
+      if (found.goal !== undefined) PROBES[found.goal](run);
       return run;
     })(),
   );
@@ -105,24 +105,24 @@ function* explore(scenario: Scenario, options: SearchOptions): Generator<void, S
   let depth = 0;
   const isWanted = (found: Violation | undefined): found is Violation =>
     found !== undefined && (options.only ?? found.property) === found.property;
-  const result = (found: Violation, path: Path | undefined, isLiveness: boolean) => ({
+  const result = (found: Violation, path: Path | undefined, goal?: Goal) => ({
     states: visited.size,
     depth,
-    counterexample: { ...found, choices: choicesOf(path), isLiveness },
+    counterexample: { ...found, choices: choicesOf(path), goal },
   });
   for (; depth < levels.length; depth++) {
     const level = levels[depth] ?? [];
     levels[depth] = [];
-    for (const { violation, path } of level) if (isWanted(violation)) return result(violation, path, false);
+    for (const { violation, path } of level) if (isWanted(violation)) return result(violation, path);
     for (const { state, path, violation } of level) {
       const novelty = violation === undefined ? visited.add(state) : 'seen';
       if (novelty === 'seen') continue;
       if (novelty === 'new' && visited.size % STATES_PER_TURN === 0)
         yield options.onProgress?.(visited.size, depth);
-      if (novelty === 'new' && scenario.goal !== undefined) {
+      for (const goal of novelty === 'new' ? scenario.goals : []) {
         const probe = new Run(setting, state);
-        PROBES[scenario.goal](probe);
-        if (isWanted(probe.violation)) return result(probe.violation, path, true);
+        PROBES[goal](probe);
+        if (isWanted(probe.violation)) return result(probe.violation, path, goal);
       }
       for (const [run, choice] of successors(setting, state, scenario.moves)) {
         const nextDepth = depth + 1 + choice.delays.length;
@@ -220,6 +220,7 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
       revoked: [],
       ticket: undefined,
       runs: [],
+      line: [],
       jobAtMs: undefined,
       hasLoss: false,
     },
@@ -236,7 +237,14 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
       ...{ downAtMs: undefined, saved: data, old: undefined, oldStopsAtMs: undefined, strangers: 0 },
     })),
     clients: each(deployment.clients, (index) => ({
-      state: caches.tree.start({ index, servers, isCluster, rate, options: deployment.options, safeguards }),
+      state: caches.tree.start({
+        index,
+        servers,
+        isCluster,
+        rate,
+        options: { ...deployment.options, ...(index === 0 && deployment.firstOptions) },
+        safeguards,
+      }),
       ...{ status: 'running', isWriting: false, calledAtMs: 0 },
     })),
     links: each(deployment.clients, () =>

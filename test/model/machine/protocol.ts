@@ -10,6 +10,7 @@ export type Operation =
       readonly ttlMs: number;
       readonly waitMs: number;
       readonly shared?: true;
+      readonly fair?: true;
     }
   | { readonly kind: 'extend' | 'release' | 'cancel' }
   | { readonly kind: 'transfer'; readonly ttlMs: number }

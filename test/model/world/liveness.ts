@@ -8,10 +8,10 @@ import { fieldOf } from '../machine/server.ts';
 import { GRACE_MS, OLD_MASTER_MS } from './assumption.ts';
 import { restart } from './fault.ts';
 import { entriesOf, isLockKey, timeAfter } from './host.ts';
-import type { Property } from './property.ts';
+import { holdOf, type Property } from './property.ts';
 import type { Run } from './run.ts';
 
-export type Goal = 'lock' | 'job' | 'ticket';
+export type Goal = 'lock' | 'extension' | 'readers' | 'job' | 'ticket';
 
 /** The time that recovery may take after a grace period or a TTL has ended: some backoff and a timeout. */
 const SLACK_MS = 3_000;
@@ -24,7 +24,7 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     if (client === undefined) return;
     run.pass(Math.max(freeAtMs(run), graceOverAtMs(run)));
     // An instance that has lost everything is only quarantined once a client asks for a lock.
-    const withinMs = run.state.ids > run.setting.servers ? GRACE_MS + SLACK_MS : SLACK_MS;
+    const withinMs = needsGrace(run) ? GRACE_MS + SLACK_MS : SLACK_MS;
     expect(
       run,
       client,
@@ -32,6 +32,41 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
       'granted',
       'a free lock is granted',
     );
+  },
+  extension: (run) => {
+    const holder = [...run.state.clients.keys()].find(
+      (client) => isIdle(run, client) && holdOf(run, client) !== undefined,
+    );
+    const isReachable = run.state.servers.every(({ downAtMs }) => downAtMs === undefined) && isFlowing(run);
+    if (holder === undefined || !isReachable) return;
+    expect(run, holder, { kind: 'extend' }, 'extended', 'a holder can extend');
+    // The new deadline must hold on the servers too, so another client tries just before it.
+    const rival = [...run.state.clients.keys()].find(
+      (client) => client !== holder && isIdle(run, client) && holdOf(run, client) === undefined,
+    );
+    const hold = holdOf(run, holder);
+    if (run.isOver || rival === undefined || hold === undefined) return;
+    run.pass(hold.untilMs - 1);
+    run.input(rival, {
+      kind: 'call',
+      operation: { kind: 'acquire', name: hold.names.at(-1) ?? '', ttlMs: GRACE_MS, waitMs: 0 },
+    });
+    run.settle();
+  },
+  readers: (run) => {
+    const clients = [...run.state.clients.keys()];
+    const holds = clients.flatMap((client) => holdOf(run, client) ?? []);
+    const reader = clients.find((client) => isIdle(run, client) && holdOf(run, client) === undefined);
+    if (
+      !isCalm(run) ||
+      reader === undefined ||
+      holds.length === 0 ||
+      !holds.every(({ isShared }) => isShared)
+    )
+      return;
+    const read = { kind: 'acquire', name: NAMES[0], ttlMs: GRACE_MS, waitMs: 0, shared: true } as const;
+    const wanted = clients.every((client) => isIdle(run, client)) ? 'granted' : 'skipped';
+    expect(run, reader, read, wanted, 'readers share, unless a writer waits');
   },
   job: (run) => {
     const client = heal(run);
@@ -59,15 +94,33 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
   },
 };
 
-/** Checks that a waiting client gets a lock promptly when its holder releases it, if nothing has gone wrong so far. */
+/** Whether no server has failed, and no message is lost or held up. */
+export function isCalm(run: Run): boolean {
+  return run.state.ids === run.setting.servers && !run.state.ledger.hasLoss && isFlowing(run);
+}
+
+/**
+ * Checks that one of these clients gets the lock promptly after a release. A fair lock must go to the one that has asked
+ * first.
+ */
 export function checkHandOver(run: Run, waiters: readonly number[]): void {
-  const hasLock = (client: number) => run.client(client).state.output.hold !== undefined;
+  const first = run.state.ledger.line.find((client) => waiters.includes(client));
+  const hasLock = (client: number) => holdOf(run, client) !== undefined && (first ?? client) === client;
   run.pass(run.state.nowMs + HAND_OVER_MS, () => waiters.some(hasLock));
   if (!waiters.some(hasLock))
     run.violates({
       property: 'a released lock is handed over',
-      text: 'No waiting client gets the lock after its release.',
+      text: "The next waiting client doesn't get the lock after its release.",
     });
+}
+
+function isFlowing({ state }: Run): boolean {
+  return state.links.flat().every(({ stalled, strays }) => stalled === undefined && strays.length === 0);
+}
+
+function isIdle(run: Run, client: number): boolean {
+  const { status, state } = run.client(client);
+  return status === 'running' && state.output.pending.length === 0;
 }
 
 /** Ends all faults and calls. Returns the client that makes the next call, which is the last that is alive. */
@@ -144,8 +197,22 @@ function freeAtMs({ state, setting }: Run): number {
 }
 
 /** Returns when every grace period that has begun by now must be over. */
-function graceOverAtMs({ state, setting }: Run): number {
-  if (state.ids <= setting.servers) return state.nowMs;
+function graceOverAtMs(run: Run): number {
+  const { state, setting } = run;
+  if (!needsGrace(run)) return state.nowMs;
   const hasFailedOver = state.servers.some(({ master }) => master.term > 0) || setting.identity === 'witness';
-  return state.nowMs + GRACE_MS + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
+  return (
+    state.nowMs +
+    1.02 * (setting.firstOptions.maxTtlMs ?? GRACE_MS) +
+    SLACK_MS +
+    (hasFailedOver ? 2 * OLD_MASTER_MS : 0)
+  );
+}
+
+/** Whether a server has been replaced in a way that can justify a grace period. */
+function needsGrace({ state, setting }: Run): boolean {
+  const isReloaded = setting.isSynced && !state.ledger.hasLoss && state.ids === setting.servers + 1;
+  return (
+    state.ids > setting.servers && !(isReloaded && state.servers.every(({ master }) => master.term === 0))
+  );
 }

@@ -5,7 +5,7 @@ import { fieldOf } from '../machine/server.ts';
 import { GRACE_MS, LOCKS_PER_SECOND, OLD_MASTER_MS } from './assumption.ts';
 import { crash, failback, failover, type Memory, restart, tamper } from './fault.ts';
 import { entriesOf, isLockKey, timeAfter } from './host.ts';
-import { checkHandOver } from './liveness.ts';
+import { checkHandOver, isCalm } from './liveness.ts';
 import { holdOf } from './property.ts';
 import type { Run } from './run.ts';
 import type { Budget, Client, Link, Server } from './state.ts';
@@ -23,6 +23,8 @@ type Moves = (run: Run) => readonly Move[];
 const [NAME, OTHER_NAME] = NAMES;
 const LONG_TTL_MS = 6 * GRACE_MS;
 const WAIT_MS = 3 * GRACE_MS;
+/** A waiter that has been silent for this long loses its place. */
+const SKIPPED_AFTER_MS = 3_100;
 const HOUR_MS = 3_600_000;
 
 /** A call that each client can make when `operationOf` returns one for it. */
@@ -48,6 +50,11 @@ function makeCall(run: Run, client: number, operation: Operation): void {
     state.ledger = { ...state.ledger, targeted: [...state.ledger.targeted, operation.token] };
   if (operation.kind === 'runOnce')
     state.ledger = { ...state.ledger, jobAtMs: state.ledger.jobAtMs ?? state.nowMs };
+  if ('fair' in operation)
+    state.ledger = {
+      ...state.ledger,
+      line: [...state.ledger.line.filter((other) => other !== client), client],
+    };
   // Only these two are timed, and other calls would keep equal states apart.
   if (operation.kind === 'runOnce' || operation.kind === 'transfer')
     run.client(client).calledAtMs = state.nowMs;
@@ -203,6 +210,7 @@ export const MOVES = {
   acquire: acquire('acquires', { waitMs: WAIT_MS }),
   'acquire long': acquire('acquires for a minute', { ttlMs: LONG_TTL_MS, waitMs: WAIT_MS }),
   'acquire both': acquire('acquires both names', { name: NAMES.join(' '), waitMs: WAIT_MS }),
+  fair: acquire('acquires fairly', { waitMs: WAIT_MS, fair: true }),
   using: acquire('acquires and keeps renewing', { kind: 'using' }),
   read: acquire('tries to read', { shared: true }),
   'read long': acquire('tries to read for a minute', { shared: true, ttlMs: LONG_TTL_MS }),
@@ -241,18 +249,18 @@ export const MOVES = {
   }),
   /** A release while nothing is wrong, after which a waiter must get the lock at once. */
   'hand over': (run) => {
-    const { clients, links, ids, ledger } = run.state;
-    const isCalm =
-      ids === run.setting.servers &&
-      !ledger.hasLoss &&
-      clients.every(({ status }) => status === 'running') &&
-      links.flat().every(({ stalled, strays }) => stalled === undefined && strays.length === 0);
-    const waiters = [...clients.keys()].filter((client) =>
-      run.client(client).state.output.pending.includes('acquire'),
+    const { clients, nowMs } = run.state;
+    const isFrozen = ({ status, state }: Client) =>
+      status === 'paused' && nowMs - state.atMs > SKIPPED_AFTER_MS;
+    const isRunning = (client: number) => run.client(client).status === 'running';
+    const waiters = [...clients.keys()].filter(
+      (client) => isRunning(client) && run.client(client).state.output.pending.includes('acquire'),
     );
-    const holders = [...clients.keys()].filter((client) => holdOf(run, client) !== undefined);
-    const [holder = 0] = holders;
-    if (!isCalm || waiters.length === 0 || holders.length !== 1) return [];
+    const [holder, ...others] = [...clients.keys()].filter((client) => holdOf(run, client) !== undefined);
+    const isClear =
+      clients.every((client, index) => isRunning(index) || isFrozen(client)) && others.length === 0;
+    if (!isCalm(run) || !isClear || waiters.length === 0 || holder === undefined || !isRunning(holder))
+      return [];
     const make = (next: Run) => {
       makeCall(next, holder, { kind: 'release' });
       checkHandOver(next, waiters);
@@ -262,6 +270,7 @@ export const MOVES = {
 
   wait: waits('', () => [2_500]),
   'wait for a deadline': waits(' until a deadline', deadlinesOf),
+  'wait longer': waits('', () => [4_000]),
   'wait long': waits('', () => [12_000]),
   'wait very long': waits('', () => [40_000]),
   'wait for a counter to expire': waits('', () => [301_000]),

@@ -16,6 +16,8 @@ export type Property =
   // The liveness properties (liveness.ts).
   | 'a free lock is granted'
   | 'a released lock is handed over'
+  | 'a holder can extend'
+  | 'readers share, unless a writer waits'
   | 'a due job runs'
   | 'an unused ticket can be adopted';
 

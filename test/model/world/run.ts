@@ -213,8 +213,9 @@ export class Run {
         const input: Input = { kind: 'message', server: request.server, channel, text };
         peer.replies = [...peer.replies, { input, key: `${channel} ${text}`, request: undefined }];
       }
-    if (isError)
-      this.violates({ property: 'no unexpected error', text: `${request.script}.lua fails: ${reply}` });
+    // No other program writes to the lock keys, so a script has no reason to call one broken.
+    if (isError || reply === '' || String(reply).startsWith('broken'))
+      this.violates({ property: 'no unexpected error', text: `${request.script}.lua answers "${reply}".` });
     this.observer?.onServer(this, client, request.server, request, reply);
     return replyTo(request, reply, isError);
   }

@@ -23,6 +23,8 @@ export interface Deployment {
   /** Whether the servers have `appendfsync always`. */
   readonly isSynced: boolean;
   readonly options: ProcessSetup['options'];
+  /** Further options of the first client. */
+  readonly firstOptions: ProcessSetup['options'];
   /** The period of the job. */
   readonly periodMs: number;
 }

@@ -73,6 +73,8 @@ export interface Ledger {
   readonly ticket:
     | { readonly text: string; readonly untilMs: number; readonly isAdopted: boolean }
     | undefined;
+  /** The clients that have asked for a fair lock, in the order of their latest calls. */
+  readonly line: readonly number[];
   /** The times of the calls that ran the job. */
   readonly runs: readonly number[];
   /** The last time at which a call of `runOnce` may have used up a period. */
