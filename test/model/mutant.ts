@@ -1,4 +1,5 @@
 /** Broken variants of the locks: mechanical mutants of the Lua scripts, and five safeguards that an audit removed by hand. */
+import { Engine } from '../../src/engine/engine.ts';
 import { loadScripts, type ScriptName, type Scripts, scriptOf } from '../../src/redlock/instance/script.ts';
 import { edited } from '../support/lab/edited-script.ts';
 import { scenarioOf, WARM } from './scenario.ts';
@@ -28,7 +29,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 const MUTABLE = /[=~<>]=|[<>]|math\.m(ax|in)|(?<![\w[.])([2-9]|\d{2,})(?![\w\]])/g;
 /** A call, an assignment or a return that takes one line. */
 const STATEMENT =
-  /^\s*(?!local |if |elseif |for |function )(return\b.*|[\w.]+\(.*\)|[\w.,[\]#+ ]+ = .*)(?<![,{(])$/;
+  /^\s*(?!\s|local |if |elseif |for |function )(return\b.*|[\w.]+\(.*\)|[\w.,[\]#+ ]+ = .*)(?<![,{(])$/;
 
 export function allMutants(): readonly Mutant[] {
   const scripts = loadScripts();
@@ -50,7 +51,8 @@ export function allMutants(): readonly Mutant[] {
       }
     }
   }
-  return [...mutants.values()];
+  const engine = new Engine();
+  return [...mutants.values()].filter(({ script, scripts }) => compiles(engine, scripts()[script].source));
 }
 
 /** @param continues whether the line's statement goes on in the next line */
@@ -63,6 +65,14 @@ function mutationsOf(line: string, continues: boolean): readonly string[] {
     return line.slice(0, index) + replacement + line.slice(index + word.length);
   });
   return STATEMENT.test(code) && !continues ? [...changed, ''] : changed;
+}
+
+function compiles(engine: Engine, source: string): boolean {
+  try {
+    return engine.call('SCRIPT', 'LOAD', source) !== null;
+  } catch {
+    return false;
+  }
 }
 
 function replaced(from: string, to: string): Scripts {
