@@ -5,14 +5,12 @@
  * test/model/mutants.md explains the survivors.
  */
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
 import { ManualWorld } from '../../src/base/world.ts';
-import { type TidelockOptions, tidelockAdapter } from '../../src/lab/adapter/tidelock.ts';
 import { checkHistory } from '../../src/lab/check/judge.ts';
 import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
 import { run } from '../../src/lab/run/run.ts';
-import { planner } from '../../src/lab/search/plan-arbitrary.ts';
 import { loadScripts, type ScriptName, type Scripts } from '../../src/redlock/instance/script.ts';
+import { type Subject, subjectsOf } from '../support/lab/subject.ts';
 import { checkBatches } from './batch.ts';
 import { allMutants } from './mutant.ts';
 import { scenariosOf } from './scenario.ts';
@@ -27,18 +25,11 @@ const { values } = parseArgs({
   },
 });
 
-const KINDS: readonly TidelockOptions[] = [
-  {},
-  { kind: { fair: true } },
-  { kind: { permits: 2 } },
-  { sharing: true },
-];
-const LAB_SEEDS = 24;
+const LAB_SEEDS = 30;
 /** The cache of client states is dropped when it grows beyond this. */
 const MAX_CLIENT_STATES = 2_000_000;
 
 const scenarios = [...scenariosOf(values.large ? 'large' : 'small')];
-const planOf = planner(fc, { rounds: 20 });
 const pool = new EnginePool();
 let caches = newCaches();
 
@@ -56,8 +47,9 @@ async function inModel(scripts: Scripts): Promise<string | undefined> {
 
 async function inLab(scripts: Scripts): Promise<string | undefined> {
   if (checkBatches(scripts, { seed: 1, runner: caches.runner }).failed) return 'the property of batches';
+  const subjects = subjectsOf(20, { scripts });
   for (let seed = 1; seed <= LAB_SEEDS; seed++) {
-    const adapter = tidelockAdapter({ ...KINDS[seed % KINDS.length], without: { scripts } });
+    const { adapter, planOf } = subjects[seed % subjects.length] as Subject;
     const { violations } = checkHistory(await run({ seed, plan: planOf(seed), adapter, pool }));
     const bug = violations.find(({ verdict }) => verdict === 'inside');
     if (bug !== undefined) return `the lab (seed ${seed}: ${bug.promise})`;

@@ -226,14 +226,6 @@ const OUTLINES = {
     small: [3, 0, 0, 2],
     large: [3, 1, 1, 1],
   },
-  'one server, frequent jobs': {
-    periodMs: 5_000,
-    setup: WARM,
-    moves: ['job', ...RESTARTS, 'wait for a tick', 'wait for a deadline'],
-    goals: ['job'],
-    small: [2, 1, 0, 1],
-    large: [3, 2, 0, 1],
-  },
   'one server, appendfsync always': {
     isSynced: true,
     setup: HALF_WARM,

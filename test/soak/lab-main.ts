@@ -3,24 +3,13 @@
  * [first seed] [acquisitions]`. Prints the seed and the first violation, and fails, when a promise is broken inside. Two faults that are each
  * declared may together leave a client no clock that shows the time: what is broken then is outside, and counted.
  */
-import fc from 'fast-check';
-import type { LabAdapter } from '../../src/lab/adapter/adapter.ts';
-import { tidelockAdapter } from '../../src/lab/adapter/tidelock.ts';
 import { judge } from '../../src/lab/check/judge.ts';
 import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
 import { run } from '../../src/lab/run/run.ts';
-import { planner } from '../../src/lab/search/plan-arbitrary.ts';
+import { type Subject, subjectsOf } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
-/** Most runs are of plain mutexes. */
-const ADAPTERS = [
-  tidelockAdapter(),
-  tidelockAdapter(),
-  tidelockAdapter({ name: 'tidelock, fair', kind: { fair: true } }),
-  tidelockAdapter({ name: 'tidelock, two permits', kind: { permits: 2 } }),
-  tidelockAdapter({ name: 'tidelock, readers and writers', sharing: true }),
-];
-const planOf = planner(fc, { rounds: 100 });
+const SUBJECTS = subjectsOf(100);
 const SECONDS = 60;
 const REPORT_EVERY = 100;
 
@@ -42,7 +31,7 @@ async function main(): Promise<number> {
         `${Math.round((acquisitions / spentMs()) * 1000)} a second, no violation inside, ${outside} runs with one outside`,
     );
   for (; spentMs() < seconds * 1000 && acquisitions < most; seed++) {
-    const adapter = ADAPTERS[seed % ADAPTERS.length] as LabAdapter;
+    const { adapter, planOf } = SUBJECTS[seed % SUBJECTS.length] as Subject;
     const history = await run({ seed, plan: planOf(seed), adapter, pool });
     for (const { kind } of history.events) {
       if (kind === 'acquire') acquisitions++;

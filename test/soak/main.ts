@@ -34,7 +34,6 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
   lab: {
     ours: ['lab-main.ts', 'our locks, inside what they declare'],
     model: ['../model/main.ts', 'an exhaustive search of the lock protocol, within bounds'],
-    services: ['service-main.ts', 'our locks with default options: grace periods, jobs, leaders, transfers'],
     'script-mutants': [
       '../model/mutant-main.ts',
       'mechanical mutants of the lock scripts, against the model checker',

@@ -4,7 +4,6 @@
  */
 import { hunt, MUTANTS } from '../support/lab/mutant.ts';
 import { MOST_SEEDS, seedsUpTo } from '../support/lab/seeds.ts';
-import { huntInServices, SERVICE_MUTANTS } from '../support/lab/service/mutant.ts';
 
 const [most = MOST_SEEDS, part = ''] = process.argv.slice(2);
 const mostSeeds = Number(most);
@@ -18,11 +17,4 @@ for (const mutant of MUTANTS.filter(({ name }) => new RegExp(part).test(name))) 
   }
   const { seed, seconds, promise, sentence } = caught;
   console.log(`without ${mutant.name}: ${promise}, ${seed} seeds, ${seconds.toFixed(1)} s. ${sentence}`);
-}
-
-for (const mutant of SERVICE_MUTANTS.filter(({ name }) => new RegExp(part).test(name))) {
-  const caught = await huntInServices(mutant, seedsUpTo(mostSeeds));
-  if (caught === undefined) process.exitCode = 1;
-  const result = caught && `${caught.guarantee}, ${caught.seed} seeds, ${caught.text}`;
-  console.log(`without ${mutant.name}: ${result ?? `not seen in ${mostSeeds} seeds`}`);
 }

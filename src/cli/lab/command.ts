@@ -179,7 +179,7 @@ function withSearchOptions(command: Command): Command {
     .option('--rounds <n>', 'maximum number of times that each client requests a lock', whole(1, 1_000), 20)
     .option(
       '--habits <names>',
-      'comma-separated client behaviours, such as extends or abandons, or none (default: all except joins and nests)',
+      'comma-separated client behaviours, such as extends or abandons, or none (default: all except joins, nests, schedules, leads and transfers)',
       habitNames,
     );
   return withFaultOptions(command)
@@ -194,7 +194,7 @@ function withFaultOptions(command: Command): Command {
     .optionsGroup('Fault options:')
     .option(
       '--faults <kinds>',
-      'comma-separated faults to inject, or none (default: all except snapshot and unsubscribe)',
+      'comma-separated faults to inject, or none (default: all except snapshot, slow-start, failback and unsubscribe)',
       faultKinds,
     )
     .option('--data-loss <n>', 'number of instances that may lose data', whole(0, MOST.instances), 0)

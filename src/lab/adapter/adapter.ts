@@ -42,6 +42,17 @@ export interface LockLibrary<Held = unknown> {
    */
   using?(request: AcquireRequest, routine: (scope: UsingScope) => Promise<void>): Promise<unknown>;
   /**
+   * Runs a periodic job under its lock, as `using` does, unless the job isn't due or the lock is taken. The period is
+   * `request.ttlMs`. Resolves whether or not the job ran.
+   */
+  runOnce?(request: AcquireRequest, routine: (scope: UsingScope) => Promise<void>): Promise<unknown>;
+  /** Joins a leader election, and runs the callback for each term. Returns a function that resigns. */
+  elect?(request: AcquireRequest, routine: (scope: UsingScope) => Promise<void>): () => Promise<unknown>;
+  /** Gives up a lock without releasing it, and resolves to a ticket for `adopt`. */
+  transfer?(held: Held): Promise<string>;
+  /** Takes over a transferred lock. Rejects if the ticket has expired or has been adopted before. */
+  adopt?(ticket: string, request: AcquireRequest): Promise<Held>;
+  /**
    * Returns how long the library believes the lock is still valid, in milliseconds. Return `Infinity` if the library
    * has no deadline and treats a lock as held until it reports a loss.
    */

@@ -1,5 +1,7 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
+import { Election } from '../../redlock/job/election.ts';
+import { runOnce } from '../../redlock/job/run-once.ts';
 import type { Lock } from '../../redlock/lock.ts';
 import type { LockOptions, RedlockOptions } from '../../redlock/quorum/option.ts';
 import type { Safeguards } from '../../redlock/quorum/quorum-context.ts';
@@ -71,6 +73,7 @@ export function tidelockAdapter({
       return library(
         new QuorumLocks(instances, options, { overlapMs: OVERLAP_TTLS * ttlMs, ...without }),
         kind,
+        kind === undefined && !sharing,
       );
     },
     readLock,
@@ -78,7 +81,7 @@ export function tidelockAdapter({
   };
 }
 
-function library(locks: QuorumLocks, kind: TidelockOptions['kind']): LockLibrary<Lock> {
+function library(locks: QuorumLocks, kind: TidelockOptions['kind'], isMutex: boolean): LockLibrary<Lock> {
   const optionsOf = ({ ttlMs, waitMs, signal, shared = false }: AcquireRequest): LockOptions => ({
     ttlMs,
     waitMs,
@@ -95,6 +98,7 @@ function library(locks: QuorumLocks, kind: TidelockOptions['kind']): LockLibrary
     release: (held) => held.release(),
     using: (request, routine) =>
       locks.using(request.resources ?? [request.resource], optionsOf(request), routine),
+    ...(isMutex && servicesOf(locks)),
     remainingMs: (held) => held.remainingMs,
     signal: (held) => held.signal,
     causeOf: (reason) => (reason instanceof LockLost && reason.reason === 'expired' ? 'deadline' : 'lost'),
@@ -102,6 +106,20 @@ function library(locks: QuorumLocks, kind: TidelockOptions['kind']): LockLibrary
     holder: (held) => held.value,
     isRefusal: (error) => error instanceof LockUnavailable,
     close: () => locks.close(),
+  };
+}
+
+function servicesOf(locks: QuorumLocks): Pick<LockLibrary<Lock>, 'runOnce' | 'elect' | 'transfer' | 'adopt'> {
+  return {
+    runOnce: ({ resource, ttlMs, signal }, routine) =>
+      runOnce(locks, resource, { ttlMs, periodMs: ttlMs, ...(signal && { signal }) }, routine),
+    elect: ({ resource, ttlMs }, routine) => {
+      const election = new Election(locks, resource, routine, { ttlMs, onError: () => {} });
+      return () => election.resign();
+    },
+    transfer: (held) => held.transfer(),
+    adopt: (ticket, { ttlMs, waitMs, signal }) =>
+      locks.adopt(ticket, { ttlMs, waitMs, ...(signal && { signal }) }),
   };
 }
 

@@ -12,6 +12,7 @@ import { exclusion } from './promise/exclusion.ts';
 import { failover } from './promise/failover.ts';
 import { clean } from './promise/finding.ts';
 import { lostUpdate } from './promise/lost-update.ts';
+import { oncePerPeriod, oneAdopter } from './promise/once.ts';
 import { orphans } from './promise/orphan.ts';
 import { permits } from './promise/permit.ts';
 import { progress } from './promise/progress.ts';
@@ -36,6 +37,8 @@ export const CHECKERS: readonly Checker[] = [
   bypass,
   failover,
   clean,
+  oncePerPeriod,
+  oneAdopter,
 ];
 
 /** A violation of a guarantee, classified as a bug or as the result of a broken assumption. */

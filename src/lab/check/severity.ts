@@ -12,6 +12,8 @@ const ORDER: Readonly<Record<GuaranteeName, number>> = {
   permits: 2,
   failover: 3,
   'lost-update': 4,
+  'once-per-period': 4,
+  'one-adopter': 4,
   tokens: 5,
   linearizable: 6,
   deadline: 7,

@@ -49,6 +49,8 @@ const SHAPES: Shapes = {
   settled: ofCall,
   told: { ...ofLock, cause: oneOf('deadline', 'lost', 'failed') },
   asked: { ...ofLock, held: claim, untilUs: optional(instant) },
+  ran: { ...ofLock, periodUs: count },
+  adopted: { ...ofLock, ticket: text },
   enter: ofLock,
   leave: ofLock,
   write: { ...ofLock, resource: text, read: count, value: count, accepted: claim, token: optional(count) },

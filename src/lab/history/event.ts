@@ -150,6 +150,10 @@ export type HoldEvent =
   | (OfLock & { readonly kind: 'told'; readonly cause: 'deadline' | 'lost' | 'failed' })
   /** The client asks the library whether the lock is still held. `untilUs` is the deadline, if the library gave one. */
   | (OfLock & { readonly kind: 'asked'; readonly held: boolean; readonly untilUs?: number })
+  /** The lock is that of a periodic job, which the client now runs. */
+  | (OfLock & { readonly kind: 'ran'; readonly periodUs: number })
+  /** The client has got the lock by adopting a ticket, which is named after the lock that was transferred. */
+  | (OfLock & { readonly kind: 'adopted'; readonly ticket: string })
   /** The client enters or leaves its critical section. */
   | (OfLock & { readonly kind: 'enter' | 'leave' })
   /**

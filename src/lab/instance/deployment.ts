@@ -19,6 +19,8 @@ export interface Snapshot {
   readonly takenUs: number;
   /** The fraction of keys that are missing from the snapshot. */
   readonly losesShare: number;
+  /** When the new process started, if it has been loading the snapshot since then. */
+  readonly loadingSinceUs?: number;
 }
 
 /**
@@ -53,6 +55,8 @@ export interface Deployment {
   restart(loss: Loss): void;
   /** Promotes a replica that is missing the writes of the last `lagUs`. */
   failover(lagUs: number): void;
+  /** Like `failover`, after which the old master follows the new one and is promoted again. Only a single server has it. */
+  failback?(lagUs: number): void;
   /** Delays replication by `byUs`. */
   lag(byUs: number): void;
   /** Cuts the master off from its replicas and sentinels, but not from clients. */

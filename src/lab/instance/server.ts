@@ -119,6 +119,11 @@ export class Server {
     if (this.engine !== undefined) this.#deployment.failover(lagUs);
   }
 
+  /** Fails over to a replica that is `lagUs` behind, and back to the same master. */
+  failback(lagUs: number): void {
+    if (this.engine !== undefined) this.#deployment.failback?.(lagUs);
+  }
+
   /** Delays replication by `byUs`, until this is called again with 0. */
   lag(byUs: number): void {
     this.#recorder.write({ kind: 'lag', instance: this.name, byUs });

@@ -69,6 +69,26 @@ export class SingleServer implements Deployment {
     this.#recover({ lastUs: Math.max(lagUs, this.#lagUs) }, { kind: 'failover', memory: 'stale' });
   }
 
+  failback(lagUs: number): void {
+    const { pool, onChange } = this.#tools;
+    const [master, interim] = [this.#engine, this.#replica];
+    if (interim === undefined) return;
+    this.crash();
+    pool.promote(interim, this.#ageMs({ lastUs: Math.max(lagUs, this.#lagUs) }));
+    this.#isRunning = true;
+    // The history must first see the interim master's data, because synchronising with it isn't a client's write.
+    this.#engine = interim;
+    onChange({ kind: 'failover', memory: 'stale' });
+    pool.move(master, this.#machine);
+    master.core.replication.get()?.follow(interim.core);
+    master.core.replication.get()?.promote({ loseLastMs: 0 });
+    this.#engine = master;
+    this.#recoveriesLeft--;
+    this.#follow();
+    onChange({ kind: 'failover', memory: 'kept' });
+    pool.giveBack(interim);
+  }
+
   lag(byUs: number): void {
     this.#lagUs = byUs;
   }
@@ -97,12 +117,26 @@ export class SingleServer implements Deployment {
     }
     this.#isRunning = true;
     if (isSnapshot(loss)) this.#dropShare(loss.losesShare);
+    if (isSnapshot(loss) && loss.loadingSinceUs !== undefined) this.#loadInNewProcess(loss.loadingSinceUs);
     this.#recoveriesLeft--;
     this.#follow();
     onChange(change);
     // Giving the old engine back to the pool deletes its data. Do that only after `onChange`, or the deletion would be
     // recorded in the history.
     pool.giveBack(before);
+  }
+
+  /** Moves the data to a process that has never been a replica, and that started at `startedUs`. */
+  #loadInNewProcess(startedUs: number): void {
+    const { pool, timeline } = this.#tools;
+    const [saved, engine] = [this.#engine, pool.take(this.#machine)];
+    for (const key of keysOf(saved)) {
+      const expiresAtMs = Math.max(0, Number(saved.call('PEXPIRETIME', key)));
+      engine.call('RESTORE', key, expiresAtMs, saved.callBuffer('DUMP', key) as Buffer, 'ABSTTL');
+    }
+    engine.core.identity.startedAtMs -= Math.floor((timeline.nowUs - startedUs) / US_PER_MS);
+    this.#engine = engine;
+    pool.giveBack(saved);
   }
 
   #follow(): void {

@@ -1,6 +1,8 @@
 /**
  * A simulated client process. Following the plan, it repeatedly sleeps, acquires a lock, works and releases the lock,
  * and records each call and result in the history.
+ *
+ * It is long because every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
 import { isError } from '../../base/error.ts';
 import type { AcquireRequest, LockLibrary, UsingScope } from '../adapter/adapter.ts';
@@ -11,6 +13,7 @@ import type { Machine } from '../world/machine.ts';
 import type { FencedStore } from './fenced-store.ts';
 import { Holding } from './holding.ts';
 import type { CompletePlan } from './plan.ts';
+import { asLeader, asScheduled, NotGranted, type Ticket, type Using } from './service.ts';
 
 export interface ClientTools {
   readonly recorder: Recorder;
@@ -22,6 +25,8 @@ export interface ClientTools {
   /** Whether the library supports one lock for several resources. */
   readonly joins: boolean;
   readonly store: FencedStore;
+  /** The tickets of all transfers so far, which every client can see. */
+  readonly tickets: Ticket[];
   readonly nextOp: () => number;
   /** Starts the library in a process. */
   readonly start: (machine: Machine, sender: () => Sender) => LockLibrary;
@@ -124,10 +129,21 @@ export class Client {
   }
 
   #round(machine: Machine, library: LockLibrary): Promise<void> {
+    const { runOnce, elect } = library;
+    if (runOnce !== undefined && this.#shows('schedules'))
+      return this.#runUsing(machine, library, asScheduled(runOnce.bind(library)), 'job');
+    if (elect !== undefined && this.#shows('leads'))
+      return this.#runUsing(machine, library, asLeader(elect.bind(library), machine), 'leader');
     const uses = this.#chance.happens(this.#tools.workload.uses);
     return uses && library.using !== undefined
       ? this.#runUsing(machine, library, library.using.bind(library))
       : this.#acquireAndRelease(machine, library);
+  }
+
+  /** Decides whether this round has a habit. One that is turned off uses no random number, so old seeds keep their runs. */
+  #shows(habit: 'schedules' | 'leads' | 'transfers' | 'nests'): boolean {
+    const share = this.#tools.workload[habit];
+    return share > 0 && this.#chance.happens(share);
   }
 
   /**
@@ -138,13 +154,16 @@ export class Client {
   async #acquireAndRelease(machine: Machine, library: LockLibrary, below?: number): Promise<void> {
     const { workload } = this.#tools;
     const chance = this.#chance;
-    const pending = this.#beginAcquire(machine, below);
+    const adopt = below === undefined && this.#shows('transfers') ? library.adopt?.bind(library) : undefined;
+    const ticket = adopt && this.#tools.tickets.at(-1);
+    const pending = this.#beginAcquire(machine, below, ticket?.request);
     let held: unknown;
     let holding: Holding;
     try {
-      held = await library.acquire(pending.request);
+      held = await (adopt && ticket ? adopt(ticket.text, pending.request) : library.acquire(pending.request));
       const token = library.token?.(held);
       holding = this.#begin(pending, token, this.#untilUs(library.remainingMs(held)));
+      if (ticket) this.#write({ kind: 'adopted', lock: pending.op, ticket: ticket.name });
       const holder = this.#roundsLeft.length > 1 ? library.holder?.(held) : undefined;
       if (holder !== undefined) this.#tools.recorder.nameOwner(holder, `${this.name}/${pending.op}`);
       this.#listen(library, holding, library.signal?.(held));
@@ -160,20 +179,27 @@ export class Client {
     const twice = chance.happens(workload.releasesTwice);
     await this.#sleep(machine, workMs / 2);
     const own = numberOf(pending.request);
-    if (below === undefined && own > 1 && workload.nests > 0 && chance.happens(workload.nests))
+    if (below === undefined && own > 1 && this.#shows('nests'))
       await this.#acquireAndRelease(machine, library, own);
     if (!holding.isOver && holding.ask(library.remainingMs(held) > 0)) holding.work();
     if (extendsIt) held = await this.#extend(library, holding, held);
     await this.#sleep(machine, workMs / 2);
     holding.leave();
     if (abandons) return;
+    if (library.transfer !== undefined && this.#shows('transfers'))
+      return this.#release(library, holding, held, pending.request);
     await this.#release(library, holding, held);
     if (twice) await this.#release(library, holding, held);
   }
 
   /** Runs one round with `using`. The library renews the lock, so the work may take longer than the TTL. */
-  async #runUsing(machine: Machine, library: LockLibrary, hold: Using): Promise<void> {
-    const pending = this.#beginAcquire(machine);
+  async #runUsing(
+    machine: Machine,
+    library: LockLibrary,
+    hold: Using,
+    role?: 'job' | 'leader',
+  ): Promise<void> {
+    const pending = this.#beginAcquire(machine, undefined, role && { resource: nameOf(1) });
     const workMs = this.#workMs(LONG_ROUTINES);
     let holding: Holding | undefined;
     let release: number | undefined;
@@ -188,6 +214,8 @@ export class Client {
         pending.settle();
         const mine = this.#begin(pending, scope.token, this.#untilUs(scope.remainingMs));
         holding = mine;
+        if (role === 'job')
+          this.#write({ kind: 'ran', lock: mine.lock, periodUs: pending.request.ttlMs * US_PER_MS });
         this.#listen(library, mine, scope.signal);
         await this.#workFor(machine, scope, { holding: mine, ms: workMs / 2 });
         if (this.#stillHolds(mine, scope)) mine.work();
@@ -199,7 +227,11 @@ export class Client {
       if (holding !== undefined) this.#write({ kind: 'settled', op: end(holding) });
     } catch (error) {
       if (holding === undefined)
-        this.#fail(pending.op, pending.isAborted() || library.isRefusal(error), error);
+        this.#fail(
+          pending.op,
+          pending.isAborted() || error instanceof NotGranted || library.isRefusal(error),
+          error,
+        );
       else this.#fail(end(holding), false, error);
       if (own !== undefined && !containsError(error, own)) {
         const text = `the callback threw "${own.message}", but the caller got ${firstLine(error)}`;
@@ -245,18 +277,23 @@ export class Client {
     return this.#chance.unit() * (this.#chance.happens(overruns) ? OVERRUN_TTLS * ttlMs : workMs);
   }
 
-  #beginAcquire(machine: Machine, below = this.#tools.workload.resources + 1): PendingAcquire {
+  /** @param given the resources to request, instead of random ones */
+  #beginAcquire(
+    machine: Machine,
+    below = this.#tools.workload.resources + 1,
+    given?: Ticket['request'],
+  ): PendingAcquire {
     const { workload, permits, readers, nextOp } = this.#tools;
     const { ttlMs, waitMs } = workload;
     const number = this.#chance.whole(1, below - 1);
-    const resource = nameOf(number);
+    const resource = given?.resource ?? nameOf(number);
     const aborts = this.#chance.happens(workload.aborts);
     const abortMs = this.#chance.unit() * waitMs;
     const op = nextOp();
     this.#op = op;
-    const isReader = readers > 0 && this.#chance.happens(readers);
+    const isReader = readers > 0 && given === undefined && this.#chance.happens(readers);
     const mode = isReader ? 'shared' : 'exclusive';
-    const several = this.#joined(number, below);
+    const several = given === undefined ? this.#joined(number, below) : given.resources;
     const asked = { resource, ...(several !== undefined && { resources: several }) };
     this.#write({ kind: 'acquire', op, ...asked, ttlUs: ttlMs * US_PER_MS, mode, limit: permits });
     const request = { ...asked, ttlMs, waitMs, shared: isReader };
@@ -322,10 +359,21 @@ export class Client {
     return held;
   }
 
-  async #release(library: LockLibrary, holding: Holding, held: unknown): Promise<void> {
+  /** @param transferred the lock's request, if it is to be transferred instead. The client stops holding it either way */
+  async #release(
+    library: LockLibrary,
+    holding: Holding,
+    held: unknown,
+    transferred?: AcquireRequest,
+  ): Promise<void> {
     const op = this.#beginRelease(holding);
     try {
-      await library.release(held);
+      if (transferred === undefined) await library.release(held);
+      else {
+        const text = await library.transfer?.(held).catch(() => void library.release(held));
+        if (text !== undefined)
+          this.#tools.tickets.push({ text, name: `${this.name}/${holding.lock}`, request: transferred });
+      }
       this.#write({ kind: 'settled', op });
     } catch (error) {
       this.#fail(op, library.isRefusal(error), error);
@@ -395,8 +443,6 @@ interface WorkSpan {
   readonly holding: Holding;
   readonly ms: number;
 }
-
-type Using = NonNullable<LockLibrary['using']>;
 
 /** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */
 function containsError(error: unknown, own: Error, depth = DEEPEST_CAUSE): boolean {

@@ -94,6 +94,17 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
     crashed.crash();
     return () => crashed.back({ takenUs, losesShare });
   },
+  'slow-start': ({ node, agoMs }, { server, timeline }) => {
+    const crashed = server(node);
+    if (crashed?.engine === undefined) return undefined;
+    const { nowUs } = timeline;
+    crashed.crash();
+    return () => crashed.back({ takenUs: nowUs - agoMs * US_PER_MS, losesShare: 0, loadingSinceUs: nowUs });
+  },
+  failback: ({ node, lagMs }, { server }) => {
+    server(node)?.failback(lagMs * US_PER_MS);
+    return undefined;
+  },
   evict: ({ node }, { server }) => {
     server(node)?.evict();
     return undefined;

@@ -50,6 +50,16 @@ export type Fault =
    * keys.
    */
   | (Lasting & OnNode & { readonly kind: 'snapshot'; readonly agoMs: number; readonly losesShare: number })
+  /**
+   * Like `snapshot`, but the new process starts at once, and spends `forMs` loading its data. So its uptime is already
+   * that long when clients reach it.
+   */
+  | (Lasting & OnNode & { readonly kind: 'slow-start'; readonly agoMs: number })
+  /**
+   * Fails over to a replica that is missing the writes of the last `lagMs`, and back again. The master is then the same
+   * process as before, without those writes.
+   */
+  | (Timed & OnNode & { readonly kind: 'failback'; readonly lagMs: number })
   | (Lasting & OnLink & { readonly kind: 'partition'; readonly way: 'to' | 'from' | 'both' })
   | (Lasting & OnLink & { readonly kind: 'slow'; readonly byMs: number })
   | (Lasting & OnLink & { readonly kind: 'loss'; readonly share: number })
@@ -75,7 +85,13 @@ export type Habit =
   /** The client requests two resources together, if the library supports it. */
   | 'joins'
   /** The client acquires a second lock while holding one. */
-  | 'nests';
+  | 'nests'
+  /** The client calls `runOnce`, if the library has it, with the TTL as the period. */
+  | 'schedules'
+  /** The client joins a leader election, if the library has one, and resigns after one term. */
+  | 'leads'
+  /** The client transfers its lock, or adopts the latest ticket, if the library can. Tickets are delivered repeatedly. */
+  | 'transfers';
 
 export const HABITS: readonly Habit[] = [
   'extends',
@@ -86,17 +102,20 @@ export const HABITS: readonly Habit[] = [
   'uses',
   'joins',
   'nests',
+  'schedules',
+  'leads',
+  'transfers',
 ];
 
 /** Client behaviours added after version 0.1. Older plans omit them, which turns them off. */
-type LaterHabit = 'joins' | 'nests';
+export type LaterHabit = 'joins' | 'nests' | 'schedules' | 'leads' | 'transfers';
 
 /**
  * The behaviour of the simulated clients. In each round, a client sleeps, acquires a lock, works, and releases the
  * lock.
  *
- * `extends`, `overruns`, `releasesTwice`, `abandons`, `aborts`, `uses`, `joins` and `nests` each give the fraction of
- * rounds, from 0 to 1, that have that habit.
+ * The properties that are named after a {@link Habit}, such as `extends`, each give the fraction of rounds, from 0 to 1,
+ * that have that habit.
  */
 export interface Workload
   extends Readonly<Record<Exclude<Habit, LaterHabit>, number>>,
@@ -206,6 +225,9 @@ const CALM_WORKLOAD: CompletePlan['workload'] = {
   uses: 0,
   joins: 0,
   nests: 0,
+  schedules: 0,
+  leads: 0,
+  transfers: 0,
 };
 
 /** The default assumptions of a plan: only those of the original Redlock algorithm. */
@@ -330,7 +352,7 @@ export function checkPlan(plan: CompletePlan): void {
 /** Whether the fault restarts an instance with only part of its data. */
 function losesSome(fault: Fault): boolean {
   if (fault.kind === 'crash') return fault.losesMs !== 'all' && fault.losesMs > 0;
-  return fault.kind === 'snapshot';
+  return fault.kind === 'snapshot' || fault.kind === 'slow-start' || fault.kind === 'failback';
 }
 
 function checkFault({ instances, clients, topology = 'single' }: Plan, fault: Fault): void {

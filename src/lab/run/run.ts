@@ -27,6 +27,7 @@ import { Client } from './client.ts';
 import { planFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
+import type { Ticket } from './service.ts';
 import { startLibrary } from './start-library.ts';
 
 /** Options for {@link run}. */
@@ -155,7 +156,13 @@ export async function run(request: RunRequest): Promise<History> {
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
-const RECOVERIES: ReadonlySet<FaultKind> = new Set(['crash', 'failover', 'snapshot']);
+const RECOVERIES: ReadonlySet<FaultKind> = new Set([
+  'crash',
+  'failover',
+  'snapshot',
+  'slow-start',
+  'failback',
+]);
 
 /** How long a phase lasts, and the condition for ending it earlier. */
 type Phase = Pick<DriveOptions, 'untilUs' | 'isOver'>;
@@ -205,6 +212,7 @@ class RunningWorld {
     const machines = names('c', plan.clients).map((name) => this.#machine(name));
     for (const machine of machines) for (const server of this.#servers) this.#connect(machine, server);
     const store = new FencedStore();
+    const tickets: Ticket[] = [];
     this.#clients = machines.map(
       (machine) =>
         new Client(machine, this.#chance.fork(`work ${machine.name}`), {
@@ -214,6 +222,7 @@ class RunningWorld {
           readers: adapter.readReader === undefined ? 0 : READERS,
           joins: adapter.takesSeveral === true,
           store,
+          tickets,
           nextOp: () => ++this.#ops,
           start: (process, sender) => this.#startLibrary(process, sender),
         }),

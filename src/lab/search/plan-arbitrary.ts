@@ -11,6 +11,7 @@ import {
   type Fault,
   type FaultKind,
   type Habit,
+  type LaterHabit,
   type Plan,
   planOf,
   type Workload,
@@ -103,6 +104,7 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
   const space = spaceOf(changes);
   const kinds = space.faults.filter((kind) => hasRoom(space, kind));
   const scaled = fc.integer({ min: 0, max: FULL });
+  const sometimes = (habit: Habit) => shareArbitrary(fc, space, habit);
   return fc
     .record<DraftPlan>({
       instances: fc.constantFrom(...space.instances),
@@ -125,10 +127,15 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
       // Newer options are generated last, so that existing seeds give the same plans when those options aren't used.
       crowd: fc.record({
         callers: fc.constantFrom(...space.callers),
-        joins: fc.constantFrom(0, space.habits.includes('joins') ? SHARES.joins : 0),
-        nests: fc.constantFrom(0, space.habits.includes('nests') ? SHARES.nests : 0),
+        joins: sometimes('joins'),
+        nests: sometimes('nests'),
       }),
       topology: fc.constantFrom(...space.topologies),
+      services: fc.record({
+        schedules: sometimes('schedules'),
+        leads: sometimes('leads'),
+        transfers: sometimes('transfers'),
+      }),
     })
     .map((draft) => planOfDraft(draft, space));
 }
@@ -137,7 +144,7 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
 interface DraftPlan {
   readonly instances: number;
   readonly clients: number;
-  readonly work: Omit<Workload, 'waitMs' | 'workMs' | keyof DraftPlan['crowd']>;
+  readonly work: Omit<Workload, 'waitMs' | 'workMs' | 'callers' | LaterHabit>;
   readonly workShare: number;
   /** How many TTLs a caller waits. */
   readonly waitTtls: number;
@@ -152,6 +159,7 @@ interface DraftPlan {
   readonly faults: readonly FaultDraft[];
   readonly crowd: Pick<Workload, 'callers' | 'joins' | 'nests'>;
   readonly topology: Topology;
+  readonly services: Pick<Workload, 'schedules' | 'leads' | 'transfers'>;
 }
 
 /** For each client behaviour, the fraction of rounds in which it occurs, in runs where it is enabled. */
@@ -164,13 +172,18 @@ const SHARES: Readonly<Record<Habit, number>> = {
   uses: 0.5,
   joins: 0.3,
   nests: 0.3,
+  schedules: 0.5,
+  leads: 0.3,
+  transfers: 0.5,
 };
 
-function workArbitrary(
-  fc: Fast,
-  { ttlMs, rounds, habits }: Required<SearchSpace>,
-): FastCheck.Arbitrary<DraftPlan['work']> {
-  const sometimes = (habit: Habit) => fc.constantFrom(0, habits.includes(habit) ? SHARES[habit] : 0);
+function shareArbitrary(fc: Fast, { habits }: SearchSpace, habit: Habit): FastCheck.Arbitrary<number> {
+  return fc.constantFrom(0, habits.includes(habit) ? SHARES[habit] : 0);
+}
+
+function workArbitrary(fc: Fast, space: SearchSpace): FastCheck.Arbitrary<DraftPlan['work']> {
+  const { ttlMs, rounds } = space;
+  const sometimes = (habit: Habit) => shareArbitrary(fc, space, habit);
   return fc.record({
     ttlMs: fc.constantFrom(...ttlMs),
     rounds: fc.integer({ min: Math.min(2, rounds), max: rounds }),
@@ -226,7 +239,7 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
     late: [],
     faults: faults.sort((one, other) => one.atMs - other.atMs),
     healMs: draft.heals ? BEGUN_MS + scale(draft.healing, spanMs) : 0,
-    workload: { ...work, ...draft.crowd, workMs, waitMs: ttlMs * draft.waitTtls },
+    workload: { ...work, ...draft.crowd, ...draft.services, workMs, waitMs: ttlMs * draft.waitTtls },
     clocks: { driftPpm: Math.floor(space.assume.clockRateBound * PPM), offsetMs: 1_000 },
     assumptions: space.assume,
     promises: space.promises,
@@ -318,7 +331,13 @@ function faultOf(draft: FaultDraft, scope: FaultScope): readonly Fault[] {
       return [{ kind, node: mayForget, atMs }];
     case 'snapshot':
       return scope.topology === 'single' ? [snapshotOf(draft, scope, { atMs, instance })] : [];
+    case 'slow-start':
+      return scope.topology === 'single'
+        ? [{ kind, node: mayForget, atMs, forMs, agoMs: scale(draft.amount, atMs) }]
+        : [];
+    case 'failback':
     case 'failover':
+      if (kind === 'failback' && scope.topology !== 'single') return [];
       return [{ kind, node: mayForget, atMs, lagMs: scale(draft.amount, ttlMs) }];
     case 'lag':
       return [{ kind, node: mayForget, atMs, forMs, byMs: 1 + scale(draft.amount, ttlMs) }];

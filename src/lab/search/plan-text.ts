@@ -62,6 +62,8 @@ const FAULTS: {
   flush: onNode,
   evict: onNode,
   snapshot: { ...onNode, forMs: count, agoMs: count, losesShare: share },
+  'slow-start': { ...onNode, forMs: count, agoMs: count },
+  failback: { ...onNode, lagMs: count },
   partition: { ...onLink, forMs: count, way: oneOf('to', 'from', 'both') },
   slow: { ...onLink, forMs: count, byMs: count },
   loss: { ...onLink, forMs: count, share },
@@ -91,6 +93,9 @@ const WORKLOAD: Readonly<Record<keyof Plan['workload'], Validator>> = {
   uses: share,
   joins: share,
   nests: share,
+  schedules: share,
+  leads: share,
+  transfers: share,
 };
 
 const PARTS: Readonly<Record<string, Readonly<Record<string, Validator>>>> = {

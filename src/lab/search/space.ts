@@ -52,13 +52,13 @@ export interface SearchSpace {
   /**
    * The kinds of faults to inject. Each run uses a random subset.
    *
-   * @defaultValue all except `'snapshot'` and `'unsubscribe'`; `'lag'` and `'isolate'` only with Sentinel or a cluster
+   * @defaultValue all except `'snapshot'`, `'slow-start'`, `'failback'` and `'unsubscribe'`; `'lag'` and `'isolate'` only with Sentinel or a cluster
    */
   readonly faults: readonly FaultKind[];
   /**
    * The behaviours that clients may show. Each run uses a random subset.
    *
-   * @defaultValue all except `'joins'` and `'nests'`
+   * @defaultValue all except `'joins'`, `'nests'`, `'schedules'`, `'leads'` and `'transfers'`
    */
   readonly habits: readonly Habit[];
   /**
@@ -112,6 +112,8 @@ export const NEEDS: { readonly [Kind in FaultKind]?: AssumptionName } = {
   flush: 'amnesia',
   evict: 'evictions',
   snapshot: 'amnesia',
+  'slow-start': 'amnesia',
+  failback: 'amnesia',
   pause: 'pauseUs',
   suspend: 'pauseUs',
   partition: 'delayUs',

@@ -41,6 +41,8 @@ const HEADLINES: Readonly<Record<GuaranteeName, (details: Details) => string>> =
   bypass: ({ first, resource }) =>
     `${first} waits for ${resource} while too many later clients get it first.`,
   orphans: ({ first, resource }) => `${first} leaves a key for ${resource} behind for longer than its TTL.`,
+  'once-per-period': ({ last, resource }) => `${last} runs the job ${resource} again too early.`,
+  'one-adopter': ({ last }) => `${last} adopts a ticket that has been adopted before.`,
   clean: () => 'The library misuses a timer or mishandles an error.',
 };
 

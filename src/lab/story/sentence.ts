@@ -49,6 +49,8 @@ const SENTENCES: Sentences = {
   told: ({ client, cause }) => `${client} is told that its lock ${CAUSES[cause]}.`,
   asked: ({ client, held }) =>
     `${client} checks its lock, and the library says that it ${held ? 'is still' : 'is no longer'} held.`,
+  ran: ({ client, periodUs }) => `${client} runs the job, whose period is ${formatLength(periodUs)}.`,
+  adopted: ({ client, ticket }) => `${client} has adopted a ticket from ${displayName(clientOf(ticket))}.`,
   enter: ({ client }) => `${client} starts working under the lock.`,
   leave: ({ client }) => `${client} finishes its work.`,
   write: ({ client, resource, read, value, accepted, token }) =>

@@ -125,13 +125,8 @@ function noteLoss(run: Run): void {
   const { ledger, clients } = run.state;
   const isPending = (kind: string) =>
     clients.some(({ state }) => state.output.pending.some((each) => each === kind));
-  const hasLongSchedule = ledger.jobAtMs !== undefined && run.setting.periodMs > GRACE_MS / 2;
-  if (
-    hasLongSchedule ||
-    ledger.ticket?.isAdopted === true ||
-    isPending('adopt') ||
-    ledger.targeted.length > 0
-  )
+  const hasSchedule = ledger.jobAtMs !== undefined;
+  if (hasSchedule || ledger.ticket?.isAdopted === true || isPending('adopt') || ledger.targeted.length > 0)
     run.breaks('records-survive');
   run.state.ledger = { ...ledger, hasLoss: true };
 }

@@ -17,6 +17,8 @@ export type GuaranteeName =
   | 'bypass'
   | 'failover'
   | 'clean'
+  | 'once-per-period'
+  | 'one-adopter'
   | 'linearizable';
 
 /**

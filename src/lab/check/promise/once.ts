@@ -1,0 +1,72 @@
+/**
+ * The guarantees `once-per-period` and `one-adopter`. Both rest on a record in Redis, so neither is expected to survive
+ * the loss of data.
+ */
+import type { EventOf } from '../../history/event.ts';
+import { formatInstant, formatLength } from '../../history/instant.ts';
+import type { Hold } from '../facts/claim.ts';
+import { nameOf, type RunFacts } from '../facts/run-facts.ts';
+import { type Checker, CLOCKS, LEASE } from './violation.ts';
+
+/** The resolution of the servers' clocks. */
+const GRAIN_US = 2_000;
+
+export const oncePerPeriod: Checker = {
+  promise: 'once-per-period',
+  about: 'Runs of a periodic job are at least half a period apart.',
+  isMade: ({ events }) => events.some(({ kind }) => kind === 'ran'),
+  *find(facts) {
+    const rate = 1 - facts.header.assumptions.clockRateBound;
+    for (const { event, earlier, later } of repeats(facts, 'ran', (_, { asked }) => asked.resource)) {
+      // The schedule is advanced some time between a call and its run.
+      const apartUs = event.at - earlier.asked.at;
+      if (apartUs >= (event.periodUs / 2) * rate - GRAIN_US) continue;
+      const sentence = `${event.client} runs the job ${later.asked.resource} at ${formatInstant(event.at)}, at most ${formatLength(apartUs)} after ${earlier.asked.client} did, although its period is ${formatLength(event.periodUs)}.`;
+      yield { promise: 'once-per-period', ...spanOf(earlier, later), sentence, reliesOn: LEASE };
+    }
+  },
+};
+
+export const oneAdopter: Checker = {
+  promise: 'one-adopter',
+  about: 'A transferred lock is adopted only once.',
+  isMade: ({ events }) => events.some(({ kind }) => kind === 'adopted'),
+  *find(facts) {
+    for (const { event, earlier, later } of repeats(facts, 'adopted', ({ ticket }) => ticket)) {
+      const sentence = `${event.client} adopts a ticket for ${later.asked.resource} at ${formatInstant(event.at)}, which ${earlier.asked.client} has adopted at ${formatInstant(earlier.granted.at)}.`;
+      yield { promise: 'one-adopter', ...spanOf(earlier, later), sentence, reliesOn: CLOCKS };
+    }
+  },
+};
+
+/** Yields each event with the previous lock that has the same subject, unless data may have been lost in between. */
+function* repeats<Kind extends 'ran' | 'adopted'>(
+  { events, holds }: RunFacts,
+  kind: Kind,
+  subjectOf: (event: EventOf<Kind>, hold: Hold) => string,
+) {
+  const byName = new Map(holds.map((hold) => [hold.name, hold]));
+  const previous = new Map<string, Hold>();
+  let lostAtUs = Number.NEGATIVE_INFINITY;
+  for (const each of events) {
+    if ('memory' in each && each.memory !== 'kept') lostAtUs = each.at;
+    const later =
+      each.kind === kind && 'lock' in each ? byName.get(nameOf(each.client, each.lock)) : undefined;
+    if (later === undefined) continue;
+    const event = each as EventOf<Kind>;
+    const earlier = previous.get(subjectOf(event, later));
+    previous.set(subjectOf(event, later), later);
+    if (earlier !== undefined && lostAtUs < earlier.asked.at) yield { event, earlier, later };
+  }
+}
+
+function spanOf(earlier: Hold, later: Hold) {
+  const { at } = later.granted;
+  return {
+    sinceUs: earlier.asked.at,
+    atUs: at,
+    untilUs: at,
+    locks: [earlier.name, later.name],
+    resource: later.asked.resource,
+  };
+}

@@ -1,0 +1,51 @@
+/** Presents periodic jobs and leader elections as calls of `using`, so that the checks for locks apply to them too. */
+import type { AcquireRequest, LockLibrary } from '../adapter/adapter.ts';
+import type { Machine } from '../world/machine.ts';
+
+export type Using = NonNullable<LockLibrary['using']>;
+
+/** A lock that has been transferred. */
+export interface Ticket {
+  readonly text: string;
+  /** The name of that lock in the history, such as `c1/3`. */
+  readonly name: string;
+  readonly request: Pick<AcquireRequest, 'resource' | 'resources'>;
+}
+
+/** A call that has ended without an error, but also without running its callback. */
+export class NotGranted extends Error {}
+
+export function asScheduled(runOnce: NonNullable<LockLibrary['runOnce']>): Using {
+  return async (request, routine) => {
+    let hasRun = false;
+    await runOnce(request, (scope) => {
+      hasRun = true;
+      return routine(scope);
+    });
+    if (!hasRun) throw new NotGranted('the job was skipped');
+  };
+}
+
+/** Campaigns for up to `waitMs`, and resigns after one term. */
+export function asLeader(elect: NonNullable<LockLibrary['elect']>, machine: Machine): Using {
+  return async (request, routine) => {
+    let isCampaigning = true;
+    let resign: () => Promise<unknown> = async () => {};
+    try {
+      await new Promise<void>((resolve, reject) => {
+        const timer = machine.setTimer(() => {
+          isCampaigning = false;
+          reject(new NotGranted('it was not elected in time'));
+        }, request.waitMs);
+        resign = elect(request, async (scope) => {
+          if (!isCampaigning) return;
+          isCampaigning = false;
+          timer.cancel();
+          await routine(scope).then(resolve, reject);
+        });
+      });
+    } finally {
+      await resign();
+    }
+  };
+}

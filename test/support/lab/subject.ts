@@ -1,0 +1,38 @@
+/** Every kind of our locks, each with the plans that exercise it in the lab. */
+import fc from 'fast-check';
+import type { LabAdapter } from '../../../src/lab/adapter/adapter.ts';
+import { type TidelockOptions, tidelockAdapter } from '../../../src/lab/adapter/tidelock.ts';
+import type { Plan } from '../../../src/lab/run/plan.ts';
+import { planner } from '../../../src/lab/search/plan-arbitrary.ts';
+import { SPACE, type SpaceChanges } from '../../../src/lab/search/space.ts';
+
+export interface Subject {
+  readonly adapter: LabAdapter;
+  readonly planOf: (seed: number) => Plan;
+}
+
+export const SERVICES: SpaceChanges = {
+  instances: [1, 3],
+  habits: ['schedules', 'leads', 'transfers', 'aborts', 'joins'],
+  faults: [
+    ...SPACE.faults.filter((kind) => kind !== 'flush' && kind !== 'crash'),
+    'snapshot',
+    'slow-start',
+    'failback',
+  ],
+};
+
+const KINDS: readonly (readonly [TidelockOptions, SpaceChanges])[] = [
+  [{}, {}],
+  [{ name: 'tidelock, jobs, leaders and transfers' }, SERVICES],
+  [{ name: 'tidelock, fair', kind: { fair: true } }, {}],
+  [{ name: 'tidelock, two permits', kind: { permits: 2 } }, {}],
+  [{ name: 'tidelock, readers and writers', sharing: true }, {}],
+];
+
+export function subjectsOf(rounds: number, without: TidelockOptions['without'] = {}): readonly Subject[] {
+  return KINDS.map(([options, space]) => ({
+    adapter: tidelockAdapter({ ...options, without }),
+    planOf: planner(fc, { ...space, rounds }),
+  }));
+}
