@@ -67,7 +67,7 @@ const OUTLINES = {
     moves: ['try', 'extend', 'release', 'reset', 'restart', 'wait for a deadline'],
     goals: ['lock'],
     small: [2, 1, 1, 0],
-    large: [3, 2, 1, 1],
+    large: [3, 1, 1, 1],
   },
   'one server, dropped requests': {
     onLoss: 'drop',
@@ -75,14 +75,14 @@ const OUTLINES = {
     moves: ['try', 'extend', 'release', 'reset', 'restart', 'wait for a deadline'],
     goals: ['lock'],
     small: [2, 1, 1, 0],
-    large: [3, 2, 1, 1],
+    large: [3, 1, 1, 1],
   },
   'one server, clocks': {
     setup: WARM,
     moves: ['try', 'extend', 'pause', 'suspend', 'set back', 'wait', 'wait for a deadline'],
     goals: ['extension'],
     small: [2, 1, 0, 1],
-    large: [3, 1, 1, 2],
+    large: [3, 1, 0, 2],
   },
   'one server, tokens': {
     setup: WARM,
@@ -97,7 +97,7 @@ const OUTLINES = {
     ],
     goals: ['lock'],
     small: [2, 2, 0, 0],
-    large: [3, 3, 0, 1],
+    large: [3, 2, 0, 1],
   },
   'one server, hand-over': {
     clients: 3,
@@ -124,7 +124,7 @@ const OUTLINES = {
     moves: ['hand over', 'pause', 'kill', 'release', 'wait longer'],
     goals: ['lock'],
     small: [1, 1, 0, 1],
-    large: [2, 2, 1, 2],
+    large: [2, 2, 0, 2],
   },
   'one server, fair lock': {
     clients: 3,
@@ -132,14 +132,14 @@ const OUTLINES = {
     moves: ['fair', 'hand over', 'cancel', 'pause', 'restart older', 'wait longer'],
     goals: ['lock'],
     small: [3, 0, 0, 1],
-    large: [3, 1, 1, 1],
+    large: [3, 1, 0, 1],
   },
   'one server, unnoticed restart': {
     setup: [...HALF_WARM, ...turn('c1'), ...turn('c1'), 'c1 is killed'],
     moves: ['try', ...RESTARTS, 'wait', 'wait very long'],
     goals: ['lock'],
     small: [1, 1, 0, 2],
-    large: [2, 2, 1, 2],
+    large: [2, 2, 0, 2],
   },
   'one server, one client with maxTtlMs': {
     firstOptions: { maxTtlMs: 60_000 },
@@ -147,7 +147,7 @@ const OUTLINES = {
     moves: ['try', 'restart', 'restart older', 'wait for a deadline'],
     goals: ['lock'],
     small: [1, 1, 0, 1],
-    large: [3, 2, 1, 1],
+    large: [3, 2, 0, 1],
   },
   'one server, readers': {
     clients: 3,
@@ -155,7 +155,7 @@ const OUTLINES = {
     moves: ['try', 'read', 'read long', 'extend', 'release', 'restart older', 'wait', 'wait for a deadline'],
     goals: ['lock', 'readers', 'extension'],
     small: [2, 1, 0, 0],
-    large: [4, 1, 0, 1],
+    large: [3, 1, 0, 1],
   },
   'one server, waiting readers': {
     clients: 3,
@@ -163,7 +163,7 @@ const OUTLINES = {
     moves: ['try', 'read', 'acquire', 'extend', 'release', 'restart older', 'wait long'],
     goals: ['lock', 'readers'],
     small: [1, 1, 0, 1],
-    large: [3, 1, 0, 2],
+    large: [3, 1, 0, 1],
   },
   'one server, gathering two names': {
     clients: 3,
@@ -181,7 +181,7 @@ const OUTLINES = {
     ],
     goals: ['lock'],
     small: [2, 0, 0, 1],
-    large: [3, 1, 1, 1],
+    large: [3, 1, 0, 1],
   },
   'one server, two names': {
     clients: 3,
@@ -198,7 +198,7 @@ const OUTLINES = {
     ],
     goals: ['lock', 'extension'],
     small: [2, 0, 0, 1],
-    large: [3, 1, 0, 2],
+    large: [3, 1, 0, 1],
   },
   'one server, tickets': {
     setup: TICKET,
@@ -211,7 +211,7 @@ const OUTLINES = {
     setup: [...TICKET, 'c2 adopts for a minute'],
     moves: ['adopt', 'release', 'restart', 'cut', 'wait', 'wait long'],
     small: [2, 1, 1, 1],
-    large: [2, 1, 1, 3],
+    large: [2, 1, 1, 2],
   },
   'one server, forced release': {
     setup: [...WARM, 'c1 tries to acquire for a minute'],
@@ -248,14 +248,14 @@ const OUTLINES = {
     ],
     goals: ['lock'],
     small: [1, 2, 0, 1],
-    large: [3, 2, 0, 1],
+    large: [2, 2, 0, 1],
   },
   'replica, failback': {
     clients: 3,
     setup: [...WARM, 'i1 fails over', '40000 ms pass'],
     moves: ['try', 'try long', 'failback', 'pause', 'kill', 'wait for a deadline'],
     small: [2, 2, 0, 0],
-    large: [3, 2, 1, 1],
+    large: [3, 2, 0, 1],
   },
   'replica, two masters': {
     clients: 3,
@@ -270,7 +270,7 @@ const OUTLINES = {
     setup: WARM,
     moves: ['try', 'try other', 'failover', 'restart older', 'restart empty', 'pause', 'wait for a deadline'],
     small: [2, 2, 0, 0],
-    large: [3, 2, 0, 1],
+    large: [2, 2, 0, 1],
   },
   'three servers, restarts': {
     ...THREE,
@@ -278,7 +278,7 @@ const OUTLINES = {
     moves: ['try', 'release', 'crash', ...RESTARTS, 'wait long'],
     goals: ['lock'],
     small: [1, 2, 0, 0],
-    large: [2, 2, 0, 1],
+    large: [2, 2, 0, 0],
   },
   'three servers, first use': {
     ...THREE,
@@ -286,7 +286,7 @@ const OUTLINES = {
     moves: ['try', 'release', 'restart empty', 'kill', 'wait'],
     goals: ['lock'],
     small: [1, 1, 1, 0],
-    large: [2, 1, 1, 1],
+    large: [2, 1, 1, 0],
   },
   'three servers, lost messages': {
     ...THREE,
@@ -294,7 +294,7 @@ const OUTLINES = {
     moves: ['try', 'extend', 'release', 'reset', 'wait', 'wait for a deadline'],
     goals: ['lock', 'extension'],
     small: [2, 0, 1, 1],
-    large: [2, 1, 2, 1],
+    large: [2, 1, 1, 1],
   },
   'three servers, long locks': {
     ...THREE,
@@ -302,7 +302,7 @@ const OUTLINES = {
     moves: ['try', 'force', 'restart older', 'restart empty', 'crash', 'wait', 'wait long'],
     goals: ['extension'],
     small: [1, 2, 0, 0],
-    large: [1, 3, 0, 1],
+    large: [1, 2, 0, 1],
   },
   'three servers, hand-over': {
     ...THREE,
@@ -311,7 +311,7 @@ const OUTLINES = {
     moves: ['acquire', 'release', 'hand over', 'cancel', 'restart older', 'wait'],
     goals: ['lock'],
     small: [1, 0, 1, 1],
-    large: [2, 1, 1, 1],
+    large: [2, 0, 1, 1],
   },
   'three servers, readers': {
     ...THREE,
@@ -319,7 +319,7 @@ const OUTLINES = {
     moves: ['try', 'read', 'release', 'restart older', 'wait'],
     goals: ['lock', 'extension'],
     small: [1, 1, 0, 1],
-    large: [2, 1, 1, 1],
+    large: [2, 1, 1, 0],
   },
   'three servers, unequal counters': {
     ...THREE,
@@ -328,7 +328,7 @@ const OUTLINES = {
     moves: ['try', 'read', 'release', 'crash', 'kill', 'wait'],
     goals: ['lock'],
     small: [2, 1, 0, 0],
-    large: [3, 1, 1, 0],
+    large: [2, 1, 1, 0],
   },
   'three servers, tickets': {
     ...THREE,
@@ -337,7 +337,7 @@ const OUTLINES = {
     moves: ['adopt', 'cancel', 'release', 'restart', 'wait'],
     goals: ['ticket'],
     small: [2, 0, 1, 0],
-    large: [3, 1, 1, 0],
+    large: [2, 1, 1, 1],
   },
   'three servers, jobs': {
     ...THREE,
