@@ -99,6 +99,12 @@ export interface CloseOptions {
    * @defaultValue `10_000`
    */
   readonly timeoutMs?: number;
+  /**
+   * Also waits until you have released the locks from `acquire`, `tryAcquire` and `adopt`. Without it, those are
+   * released at once, and another process can start work that yours hasn't finished. Set it in a SIGTERM handler.
+   * @defaultValue `false`
+   */
+  readonly waitForLocks?: boolean;
 }
 
 const HOLDING = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
@@ -307,7 +313,8 @@ export class Redlock {
    * callback throws or its process dies.
    *
    * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
-   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
+   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart,
+   * for longer than `waitMs`.
    * @throws {@link LockLost} if the lock is lost before the callback finishes.
    * @example
    * ```ts
@@ -319,7 +326,7 @@ export class Redlock {
   async runOnce<T>(name: string, options: RunOnceOptions, callback: LockCallback<T>): Promise<Outcome<T>> {
     if (typeof options !== 'object' || options === null)
       throw new TypeError('runOnce needs { periodMs } as its second argument');
-    checkedNames(options, ['periodMs', ...HOLDING], 'runOnce');
+    checkedNames(options, ['periodMs', 'waitMs', ...HOLDING], 'runOnce');
     return runOnce(this.#locks, nameOf(name), options, callbackOf<T>('runOnce', callback));
   }
 
@@ -424,7 +431,7 @@ export class Redlock {
    * @example
    * ```ts
    * process.once('SIGTERM', async () => {
-   *   await locks.close();
+   *   await locks.close({ waitForLocks: true });
    *   await redis.quit();
    * });
    * ```
@@ -434,6 +441,7 @@ export class Redlock {
     const timeoutMs = options?.timeoutMs;
     await this.#locks.close(
       timeoutMs === undefined ? undefined : whole('timeoutMs', timeoutMs, 0, LONGEST_MS),
+      options?.waitForLocks === true,
     );
   }
 

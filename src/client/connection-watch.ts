@@ -47,6 +47,11 @@ class ConnectionWatch {
     client.on(errorMonitor, (error) => {
       this.error = isError(error) ? withMessage(error) : new Error(String(error));
     });
+    // ioredis only logs an error if the client has no listener of its own, but its socket still has it.
+    client.on('close', () => {
+      const { errored } = (client as { readonly stream?: { readonly errored?: unknown } }).stream ?? {};
+      if (isError(errored)) this.error = withMessage(errored);
+    });
     client.on('ready', () => {
       this.error = undefined;
     });

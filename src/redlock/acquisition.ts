@@ -49,6 +49,8 @@ export interface AcquisitionTerms {
   readonly resources: readonly string[];
   readonly terms: Terms;
   readonly lockKind: LockKind;
+  /** See `LockRequest.isCampaign`. */
+  readonly isCampaign: boolean;
   /**
    * Set if the fast path in QuorumLocks has already put the caller in the LocalQueue and run a first round, which was
    * lost.
@@ -316,6 +318,7 @@ export class Acquisition {
   }
 
   #reportRefusal(error: unknown): void {
+    if (this.#given.isCampaign && error instanceof LockUnavailable && error.isContention) return;
     this.#services.context.reporter.report('refusal', () => ({
       kind: 'refusal',
       resources: this.#given.resources,

@@ -14,8 +14,10 @@ export interface LockRequest {
   /** The keys of each resource, or for a semaphore the keys of each permit. */
   readonly keys: readonly ResourceKeys[];
   readonly terms: Terms;
-  /** Whether this is a `tryAcquire`, for which a taken lock is not an error. */
+  /** Whether a taken lock is not an error, as for `tryAcquire`. */
   readonly isTry?: boolean;
+  /** Whether the caller is standing for leader, so that a taken lock isn't even a refusal. */
+  readonly isCampaign?: boolean;
 }
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */

@@ -153,6 +153,16 @@ export class QuorumLocks {
       : { ran: true, value: await this.#use(lock, options, callback) };
   }
 
+  /** Like `using`, for a caller to which a taken lock is normal, so that telemetry doesn't report it as a refusal. */
+  async campaign<T>(name: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+    const request = { ...parseRequest(this.context, name, options), isTry: true, isCampaign: true };
+    return this.#use(
+      await new Promise<Lock>((resolve) => this.#acquire(request, resolve)),
+      options,
+      callback,
+    );
+  }
+
   /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
   async adopt(text: string, options: LockOptions = {}): Promise<Lock> {
     const { settings } = this.context;
@@ -170,9 +180,10 @@ export class QuorumLocks {
   /**
    * Rejects waiting calls and aborts the signals of all locks. Running callbacks keep their locks until they finish or
    * `timeoutMs` has passed; then everything is released.
+   * @param waitsForLocks whether locks from `acquire` are waited for too
    */
-  async close(timeoutMs = CLOSE_TIMEOUT_MS): Promise<void> {
-    this.#closing ??= this.#shutDown(timeoutMs);
+  async close(timeoutMs = CLOSE_TIMEOUT_MS, waitsForLocks = false): Promise<void> {
+    this.#closing ??= this.#shutDown(timeoutMs, waitsForLocks);
     if (this.#running.size > 0 && (await isAwaitedByCallback())) return;
     await this.#closing;
   }
@@ -238,8 +249,8 @@ export class QuorumLocks {
 
   /** Runs an Acquisition, in a span if there is telemetry. */
   #negotiate(request: LockRequest, lockKind: LockKind, begun?: AcquisitionTerms['begun']): Promise<Lock> {
-    const { resources, terms } = request;
-    const acquisition = new Acquisition(this.#services, { resources, terms, lockKind, begun });
+    const { resources, terms, isCampaign = false } = request;
+    const acquisition = new Acquisition(this.#services, { resources, terms, lockKind, begun, isCampaign });
     const run = async () => this.#hold(request, await acquisition.run(), lockKind.channels);
     const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
@@ -352,14 +363,20 @@ export class QuorumLocks {
       void this.#services.recovery.recover(won.verdicts, won.claim.resources[0]?.lock ?? '');
   }
 
-  async #shutDown(timeoutMs: number): Promise<void> {
+  async #shutDown(timeoutMs: number, waitsForLocks: boolean): Promise<void> {
     const { sharedTimer, endOfTick, endOfTurn, batchers, cancellations, renewals, settings } = this.context;
     cancellations.close();
     sharedTimer.cancelAll();
     this.#services.recovery.close();
-    if (this.#running.size > 0) {
-      for (const held of [...this.#held]) held.interrupt('is about to be released: close() was called');
-      await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all(this.#running)));
+    const ends = waitsForLocks
+      ? [...this.#held].map((held) => new Promise<void>((end) => held.onEnd(end)))
+      : [];
+    if (this.#running.size + ends.length > 0) {
+      const held = [...this.#held];
+      for (const each of held) each.interrupt('is about to be released: close() was called');
+      await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all([...this.#running, ...ends])));
+      // The last of them may still be on its way to the servers.
+      await Promise.all(held.map((each) => (each.isHeld ? undefined : each.release())));
     }
     renewals.close();
     await Promise.all([...this.#held].map((held) => held.release()));

@@ -1,7 +1,9 @@
 /** Telling an outage from contention, slow networks, and shutting down. */
-import { describe, expect, it } from 'vitest';
+import { Redis } from 'ioredis';
+import { describe, expect, it, vi } from 'vitest';
 import { Lock } from '../../src/redlock/lock.ts';
-import { LockLost } from '../../src/redlock.ts';
+import { LockLost, Redlock } from '../../src/redlock.ts';
+import { freePort } from '../support/redis/guarded-server.ts';
 import { pass, serviceFixture, settled, timed } from '../support/redlock/quorum.ts';
 
 describe.each([1, 3])('on %i servers', (count) => {
@@ -191,4 +193,33 @@ describe('close', () => {
     expect([typeof holder, node.holder('job')]).toEqual(['string', null]);
     await locks.close();
   });
+});
+
+describe('close with waitForLocks', () => {
+  it('keeps a lock from acquire until its holder releases it', async () => {
+    const { truth, node, pod } = serviceFixture();
+    const locks = pod();
+    const lock = await locks.acquire('job');
+    truth.setTimer(() => void lock.release(), 4_000);
+    const closed = timed(truth, locks.close({ waitForLocks: true }), 100);
+    expect([lock.signal.aborted, lock.isHeld]).toEqual([true, true]);
+    expect([(await closed).tookMs, node.holder('job')]).toEqual([4_000, null]);
+  });
+
+  it('releases it after timeoutMs', async () => {
+    const { truth, node, pod } = serviceFixture();
+    const locks = pod();
+    await locks.acquire('job');
+    const { tookMs } = await timed(truth, locks.close({ waitForLocks: true, timeoutMs: 500 }), 100);
+    expect([tookMs, node.holder('job')]).toEqual([500, null]);
+  });
+});
+
+it('an outage has its cause although the ioredis client has no error listener', async () => {
+  const quiet = vi.spyOn(console, 'error').mockImplementation(() => {});
+  const redis = new Redis(await freePort(), '127.0.0.1');
+  const error = await new Redlock([redis]).acquire('job', { waitMs: 300 }).catch((thrown: Error) => thrown);
+  redis.disconnect();
+  quiet.mockRestore();
+  expect(error).toMatchObject({ cause: { code: 'ECONNREFUSED' } });
 });

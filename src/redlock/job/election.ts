@@ -14,7 +14,7 @@ export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'max
   readonly signal?: AbortSignal;
   /**
    * Receives the errors that your callback throws, and a `LockUnavailable` for each outage that lasts longer than 10
-   * seconds. In both cases, the process keeps campaigning.
+   * seconds. In both cases, the process keeps campaigning, even if this function throws.
    * @defaultValue Emits a process warning with the code `TIDELOCK_ELECTION`
    */
   readonly onError?: (error: unknown) => void;
@@ -114,7 +114,7 @@ export class Election {
     while (!cancellation.isCancelled) {
       let term: Promise<{ readonly error: unknown } | undefined> | undefined;
       const outage = await this.#locks
-        .using(this.#name, options, (lock) => (term = this.#lead(lock, callback)))
+        .campaign(this.#name, options, (lock) => (term = this.#lead(lock, callback)))
         .then(
           () => undefined,
           (error: unknown) => (cancellation.isCancelled || isExpected(error) ? undefined : { error }),
@@ -124,7 +124,11 @@ export class Election {
       const failure = (await term) ?? outage;
       this.#lock = undefined;
       if (failure === undefined) continue;
-      onError(failure.error);
+      try {
+        onError(failure.error);
+      } catch (error) {
+        warn(error);
+      }
       await sleep(settings.world, PAUSE_AFTER_ERROR_MS, cancellation);
     }
   }

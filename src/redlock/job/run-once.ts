@@ -6,32 +6,57 @@
 import { textOf } from '../../client/reply-word.ts';
 import { keysOf } from '../instance/key.ts';
 import { scheduleRequest } from '../instance/request.ts';
+import type { Lock } from '../lock.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
-import { LONGEST_MS, type LockOptions, SHORTEST_TTL_MS, whole } from '../quorum/option.ts';
+import { LONGEST_MS, type LockOptions, SHORTEST_TTL_MS, termsOf, whole } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
+import { LockUnavailable } from '../round/error.ts';
 import type { LockCallback } from '../using.ts';
+import { retryDelayMs } from '../wait/retry.ts';
+import { sleep } from '../wait/sleep.ts';
 
 /** Options for {@link Redlock.runOnce}. */
 export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs' | 'signal'> {
   /** The interval at which your scheduler calls `runOnce`, in milliseconds. All processes must use the same value. */
   readonly periodMs: number;
+  /**
+   * How long to keep trying while Redis is down or in its grace period, in milliseconds. Set it for a job that runs
+   * rarely, so that a restart doesn't cost a run. The call never waits for another process's run.
+   * @defaultValue `0`
+   */
+  readonly waitMs?: number;
 }
 
 export async function runOnce<T>(
   locks: QuorumLocks,
   name: string,
-  { periodMs, ...options }: RunOnceOptions,
+  { periodMs, waitMs = 0, ...options }: RunOnceOptions,
   callback: LockCallback<T>,
 ): Promise<Outcome<T>> {
+  const { settings, cancellations } = locks.context;
   whole('periodMs', periodMs, SHORTEST_TTL_MS, LONGEST_MS);
-  const outcome = await locks.tryUsing(name, options, async (lock): Promise<Outcome<T>> => {
+  const untilMs = settings.world.monotonicMs() + termsOf(settings, { ...options, waitMs }).waitMs;
+  let hasHeld = false;
+  const runIfDue = async (lock: Lock): Promise<Outcome<T>> => {
+    hasHeld = true;
     if (!(await claimPeriod(locks.context, name, periodMs))) return { ran: false };
     lock.ensureValid();
     lock.signal.throwIfAborted();
     return { ran: true, value: await callback(lock) };
-  });
-  return outcome.ran ? outcome.value : outcome;
+  };
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const outcome = await locks.tryUsing(name, options, runIfDue);
+      return outcome.ran ? outcome.value : outcome;
+    } catch (error) {
+      const leftMs = untilMs - settings.world.monotonicMs();
+      // Once the lock was held, the schedule may have been advanced, and another attempt would be skipped silently.
+      if (hasHeld || leftMs <= 0 || !(error instanceof LockUnavailable)) throw error;
+      const delayMs = retryDelayMs(settings.retry, attempt, () => settings.world.random());
+      await sleep(settings.world, Math.min(delayMs, leftMs), cancellations.of(options.signal));
+    }
+  }
 }
 
 /** Advances the schedule if the job is due, and returns whether it was. @throws LockUnavailable if no quorum answers */

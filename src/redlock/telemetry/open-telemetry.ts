@@ -27,6 +27,7 @@ export interface TelemetryTracer {
 interface InstrumentOptions {
   description: string;
   unit: string;
+  advice?: { explicitBucketBoundaries: number[] };
 }
 
 /** The methods of an OpenTelemetry meter that tidelock uses. */
@@ -49,6 +50,8 @@ const SCOPE = 'tidelock';
 /** `SpanStatusCode.ERROR` of the API. */
 const STATUS_ERROR = 2;
 const MS_IN_SECOND = 1_000;
+/** OpenTelemetry's default buckets start at 5, and would put nearly every duration in seconds into the first. */
+const BUCKETS_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
 
 /**
  * Reports locks to OpenTelemetry. Pass the result as the option `telemetry`.
@@ -106,7 +109,11 @@ function measurer(meter: TelemetryMeter): (event: LockEvent) => void {
   const count = (name: string, description: string) =>
     meter.createCounter(`redlock.${name}`, { description, unit: '{count}' });
   const seconds = (name: string, description: string) =>
-    meter.createHistogram(`redlock.${name}.duration`, { description, unit: 's' });
+    meter.createHistogram(`redlock.${name}.duration`, {
+      description,
+      unit: 's',
+      advice: { explicitBucketBoundaries: [...BUCKETS_S] },
+    });
   const rounds = count('rounds', 'Attempts to acquire a lock');
   const grants = count('grants', 'Locks acquired');
   const refusals = count('refusals', 'Calls that did not get their lock');

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Election, type Lock, LockUnavailable } from '../../../src/redlock.ts';
 import { pass, serviceFixture, settled, timed } from '../../support/redlock/quorum.ts';
 
@@ -91,4 +91,33 @@ it('invalid arguments throw at once', () => {
   expect(() => locks.elect('', () => {})).toThrow(RangeError);
   expect(() => locks.elect('leader', undefined as never)).toThrow('elect needs a callback');
   expect(() => locks.elect('leader', () => {}, { ttlMs: 0 })).toThrow('ttlMs');
+});
+
+it('an onError that throws does not end the election', async () => {
+  const { truth, pod } = serviceFixture();
+  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const fail = () => {
+    throw new Error('mine');
+  };
+  let terms = 0;
+  const election = pod().elect('scheduler', () => ++terms === 1 && fail(), { onError: fail });
+  await pass(truth, 1_500, 100);
+  expect([terms, election.isLeader, warned.mock.calls.length]).toEqual([2, true, 1]);
+  warned.mockRestore();
+});
+
+it('telemetry does not report a follower as refused or failed', async () => {
+  const { truth, pod } = serviceFixture();
+  const problems: unknown[] = [];
+  pod().elect('scheduler', () => {});
+  await pass(truth, 10);
+  const follower = pod({
+    telemetry: {
+      record: ({ kind }) => kind === 'refusal' && problems.push(kind),
+      span: (_, run) => run().catch((error: unknown) => Promise.reject(problems.push(error) && error)),
+    },
+  });
+  follower.elect('scheduler', () => {});
+  await pass(truth, 25_000, 500);
+  expect([problems, follower.counters.rounds > 12]).toEqual([[], true]);
 });

@@ -108,3 +108,16 @@ it.each([
   await expect(pod().runOnce('report', options as never, () => {})).rejects.toThrow(message);
   expect(node.engine.call('DBSIZE')).toBe(0);
 });
+
+it('with waitMs, a job waits out a restart, and still runs only once', async () => {
+  const { truth, node, pod } = serviceFixture();
+  const pods = [pod(), pod()];
+  for (const locks of pods) await locks.using('warm-up', () => {});
+  node.restartWith(node.engine.fork());
+  node.reconnect();
+  const tick = (waitMs: number) =>
+    Promise.all(pods.map((locks) => locks.runOnce('daily', { periodMs: 86_400_000, waitMs }, () => {})));
+  expect((await timed(truth, tick(2_000), 100)).value).toMatchObject({ name: 'LockUnavailable' });
+  const { value } = await timed(truth, tick(30_000), 100);
+  expect((value as readonly { ran: boolean }[]).filter(({ ran }) => ran)).toHaveLength(1);
+});
