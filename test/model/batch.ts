@@ -32,7 +32,6 @@ const HOST: Host = {
   info: false,
   allowsObject: false,
   node: false,
-  isSynced: false,
   channels: [],
 };
 

@@ -101,7 +101,7 @@ const OUTLINES = {
   },
   'one server, hand-over': {
     clients: 3,
-    setup: [...WARM, 'c1 tries to acquire', 'c2 acquires'],
+    setup: [...WARM, 'c1 acquires', 'c2 acquires'],
     moves: [
       'acquire',
       'acquire long',
@@ -165,6 +165,13 @@ const OUTLINES = {
     small: [1, 1, 0, 1],
     large: [3, 1, 0, 1],
   },
+  'one server, two long readers': {
+    clients: 3,
+    setup: [...WARM, 'c1 tries to read for a minute', 'c2 tries to read for a minute'],
+    moves: ['try', 'release', 'restart older', 'restart empty', 'wait long'],
+    small: [1, 1, 0, 1],
+    large: [2, 1, 1, 2],
+  },
   'one server, gathering two names': {
     clients: 3,
     setup: [...WARM, 'c1 tries to acquire the other name', 'c2 acquires both names', '2500 ms pass'],
@@ -216,6 +223,7 @@ const OUTLINES = {
   'one server, forced release': {
     setup: [...WARM, 'c1 tries to acquire for a minute'],
     moves: ['force', 'try', 'extend', 'restart', 'restart older', 'pause', 'wait', 'wait long'],
+    goals: ['force'],
     small: [1, 2, 0, 1],
     large: [2, 2, 1, 1],
   },
@@ -307,7 +315,7 @@ const OUTLINES = {
   'three servers, hand-over': {
     ...THREE,
     clients: 3,
-    setup: [...WARM_THREE, 'c1 tries to acquire', 'c2 acquires'],
+    setup: [...WARM_THREE, 'c1 acquires', 'c2 acquires'],
     moves: ['acquire', 'release', 'hand over', 'cancel', 'restart older', 'wait'],
     goals: ['lock'],
     small: [1, 0, 1, 1],
@@ -325,9 +333,9 @@ const OUTLINES = {
     ...THREE,
     clients: 3,
     setup: [...WARM_THREE, 'i1 restarts with all its data', '12000 ms pass'],
-    moves: ['try', 'read', 'release', 'crash', 'kill', 'wait'],
+    moves: ['try', 'read', 'release', 'crash', 'wait for a deadline'],
     goals: ['lock'],
-    small: [2, 1, 0, 0],
+    small: [1, 0, 1, 1],
     large: [2, 1, 1, 0],
   },
   'three servers, tickets': {
@@ -355,6 +363,7 @@ export type ScenarioName = keyof typeof OUTLINES;
 const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Deployment>])[] = [
   ['one server, hand-over', 'fast clients', { fast: 'clients' }],
   ['one server, restarts', 'INFO only outside scripts', { identity: 'outside' }],
+  ['one server, rejected requests', "restart: 'nothing'", { options: { restart: 'nothing' } }],
   ['one server, restarts', 'no INFO', { identity: 'witness' }],
   ['one server, restarts', 'no OBJECT', { identity: 'info' }],
   ['replica, failback', 'INFO only outside scripts', { identity: 'outside' }],

@@ -158,7 +158,7 @@ describe('a token that falls', () => {
 });
 
 describe('the verdict', () => {
-  it('says of every promise what became of it', () => {
+  it('gives the outcome of every guarantee', () => {
     const { status, promises: results } = judge(script([...twoHolders, end(150 * MS)], { promises }));
     expect(status).toBe('inside');
     expect(Object.fromEntries(results.map(({ promise, outcome }) => [promise, outcome]))).toEqual({
@@ -174,6 +174,8 @@ describe('the verdict', () => {
       orphans: 'kept',
       bypass: 'unpromised',
       failover: 'unpromised',
+      'once-per-period': 'unpromised',
+      'one-adopter': 'unpromised',
       clean: 'kept',
       linearizable: 'inside',
     });

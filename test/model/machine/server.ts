@@ -32,8 +32,6 @@ export interface Host {
   readonly allowsObject: boolean;
   /** The reply to CLUSTER MYID; false outside a cluster. */
   readonly node: string | false;
-  /** Whether every write is in the AOF before it is answered. */
-  readonly isSynced: boolean;
   /** One entry for each subscription. */
   readonly channels: readonly string[];
 }
@@ -74,7 +72,7 @@ local function via(call)
     elseif name == 'PUBLISH' or name == 'SPUBLISH' then
       published[#published + 1] = { first, second }
       return subscribers(first)
-    elseif name == 'SET' and host.isSynced and repl ~= real.REPL_NONE and string.find(first, ':memory$') then
+    elseif name == 'SET' and repl ~= real.REPL_NONE and string.find(first, ':memory$') then
       real.call('SET', first .. '${IN_AOF}', second)
     end
     return call(name, ...)

@@ -34,7 +34,7 @@ export function restart(run: Run, index: number, memory: Memory, isSlow = false)
   if (state.nowMs - startedAtMs > 1_000 * LOADED_KEYS) run.breaks('load-time');
   if (server.oldStopsAtMs !== undefined) run.breaks('old-master-stops');
   if (setting.isSynced && memory === 'older') run.breaks('aof-intact');
-  const data = setting.runner.copy(dataOf(run, index, memory), setting.isSynced ? 'aof' : 'snapshot');
+  const data = setting.runner.copy(dataOf(run, index, memory), 'aof');
   replace(run, index, { ...server.master, data, run: ++state.ids, startedAtMs, term: 0, wasReplica: false });
   run.observer?.onFault(run, index, 'back', MEMORIES[memory]);
 }

@@ -34,7 +34,8 @@ export function infoOf(deployment: Deployment, process: ServerProcess, nowMs: nu
   const seconds = (atMs: number) => Math.floor(clockOf(deployment, process, atMs) / 1_000);
   const fields = {
     redis_version: '7.0.15',
-    run_id: runIdOf(process),
+    // Dragonfly has no run ID, but draws a replication ID at every start.
+    [deployment.identity === 'info' ? 'master_replid' : 'run_id']: runIdOf(process),
     uptime_in_seconds: seconds(nowMs) - seconds(startedAtMs),
     used_memory: 1_000_000,
     maxmemory: 0,
@@ -57,13 +58,12 @@ export function hostOf(
   nowMs: number,
   channels: readonly string[],
 ): Host {
-  const { identity, isCluster, isSynced } = deployment;
+  const { identity, isCluster } = deployment;
   return {
     nowMs: clockOf(deployment, process, nowMs),
     info: (identity === 'all' || identity === 'info') && infoOf(deployment, process, nowMs),
     allowsObject: identity !== 'info' && identity !== 'none',
     node: isCluster && `node${process.machine}`,
-    isSynced,
     channels,
   };
 }

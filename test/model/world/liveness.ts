@@ -11,7 +11,7 @@ import { entriesOf, isLockKey, timeAfter } from './host.ts';
 import { holdOf, type Property } from './property.ts';
 import type { Run } from './run.ts';
 
-export type Goal = 'lock' | 'extension' | 'readers' | 'job' | 'ticket';
+export type Goal = 'lock' | 'extension' | 'readers' | 'force' | 'job' | 'ticket';
 
 /** The time that recovery may take after a grace period or a TTL has ended: some backoff and a timeout. */
 const SLACK_MS = 3_000;
@@ -67,6 +67,20 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     const read = { kind: 'acquire', name: NAMES[0], ttlMs: GRACE_MS, waitMs: 0, shared: true } as const;
     const wanted = clients.every((client) => isIdle(run, client)) ? 'granted' : 'skipped';
     expect(run, reader, read, wanted, 'readers share, unless a writer waits');
+  },
+  force: (run) => {
+    const clients = [...run.state.clients.keys()];
+    const [token] = clients.flatMap((client) => holdOf(run, client)?.token ?? []);
+    const operator = clients.find((client) => isIdle(run, client) && holdOf(run, client) === undefined);
+    if (!isCalm(run) || token === undefined || operator === undefined) return;
+    run.state.ledger = { ...run.state.ledger, targeted: [...run.state.ledger.targeted, token] };
+    expect(
+      run,
+      operator,
+      { kind: 'forceRelease', name: NAMES[0], token },
+      'revoked',
+      'a lock can be released by force',
+    );
   },
   job: (run) => {
     const client = heal(run);

@@ -18,6 +18,7 @@ export type Property =
   | 'a released lock is handed over'
   | 'a holder can extend'
   | 'readers share, unless a writer waits'
+  | 'a lock can be released by force'
   | 'a due job runs'
   | 'an unused ticket can be adopted';
 
