@@ -167,7 +167,14 @@ const OUTLINES = {
   },
   'one server, two long readers': {
     clients: 3,
-    setup: [...WARM, 'c1 tries to read for a minute', 'c2 tries to read for a minute'],
+    // The snapshot still has an earlier writer.
+    setup: [
+      'c3 tries to acquire',
+      save('i1'),
+      'c3 releases',
+      'c1 tries to read for a minute',
+      'c2 tries to read for a minute',
+    ],
     moves: ['try', 'release', 'restart older', 'restart empty', 'wait long'],
     small: [1, 1, 0, 1],
     large: [2, 1, 1, 2],
