@@ -14,6 +14,7 @@ export interface Outline extends Partial<Deployment>, Record<Size, Bounds> {
   readonly setup: readonly string[];
   readonly moves: readonly MoveKind[];
   readonly goals?: readonly Goal[];
+  readonly despite?: Scenario['despite'];
 }
 
 const DEFAULTS: Deployment = {

@@ -27,6 +27,8 @@ export interface Scenario {
   readonly bounds: Budget;
   /** The liveness properties that are checked from every state. */
   readonly goals: readonly Goal[];
+  /** Set if the scenario checks that one property holds even without some assumptions. */
+  readonly despite?: Pick<SearchOptions, 'switchedOff' | 'only'> | undefined;
 }
 
 /** A move, and the numbers of the deliveries after it that are delayed. */
@@ -77,7 +79,7 @@ export function newCaches(): Caches {
 }
 
 export function search(scenario: Scenario, options: SearchOptions = {}): Promise<SearchResult> {
-  return outsideMicrotasks(explore(scenario, options));
+  return outsideMicrotasks(explore(scenario, { ...options, ...scenario.despite }));
 }
 
 /** Repeats a counterexample, including its setup and its liveness check, for an observer. */
@@ -90,7 +92,7 @@ export function replay(
   return outsideMicrotasks(
     (function* () {
       yield;
-      const run = start(scenario, options, observer);
+      const run = start(scenario, { ...options, ...scenario.despite }, observer);
       for (const choice of found.choices) follow(run, scenario.moves, choice);
       if (found.goal !== undefined) PROBES[found.goal](run);
       return run;

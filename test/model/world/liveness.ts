@@ -114,8 +114,8 @@ export function isCalm(run: Run): boolean {
 }
 
 /**
- * Checks that one of these clients gets the lock promptly after a release. A fair lock must go to the one that has asked
- * first.
+ * Checks that one of these clients gets the lock promptly after a release. A caller that is fair, or that gathers
+ * two names, must not be overtaken.
  */
 export function checkHandOver(run: Run, waiters: readonly number[]): void {
   const first = run.state.ledger.line.find((client) => waiters.includes(client));

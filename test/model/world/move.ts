@@ -50,7 +50,7 @@ function makeCall(run: Run, client: number, operation: Operation): void {
     state.ledger = { ...state.ledger, targeted: [...state.ledger.targeted, operation.token] };
   if (operation.kind === 'runOnce')
     state.ledger = { ...state.ledger, jobAtMs: state.ledger.jobAtMs ?? state.nowMs };
-  if ('fair' in operation)
+  if ('fair' in operation || ('name' in operation && operation.name.includes(' ')))
     state.ledger = {
       ...state.ledger,
       line: [...state.ledger.line.filter((other) => other !== client), client],
@@ -209,6 +209,7 @@ export const MOVES = {
   'try both': acquire('tries to acquire both names', { name: NAMES.join(' ') }),
   acquire: acquire('acquires', { waitMs: WAIT_MS }),
   'acquire long': acquire('acquires for a minute', { ttlMs: LONG_TTL_MS, waitMs: WAIT_MS }),
+  'acquire other': acquire('acquires the other name', { name: OTHER_NAME, waitMs: WAIT_MS }),
   'acquire both': acquire('acquires both names', { name: NAMES.join(' '), waitMs: WAIT_MS }),
   fair: acquire('acquires fairly', { waitMs: WAIT_MS, fair: true }),
   using: acquire('acquires and keeps renewing', { kind: 'using' }),

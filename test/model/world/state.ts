@@ -73,7 +73,7 @@ export interface Ledger {
   readonly ticket:
     | { readonly text: string; readonly untilMs: number; readonly isAdopted: boolean }
     | undefined;
-  /** The clients that have asked for a fair lock, in the order of their latest calls. */
+  /** The clients that have asked for a fair lock or for both names, in the order of their latest calls. */
   readonly line: readonly number[];
   /** The times of the calls that ran the job. */
   readonly runs: readonly number[];
