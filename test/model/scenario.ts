@@ -198,6 +198,20 @@ const OUTLINES = {
     small: [2, 0, 0, 1],
     large: [3, 1, 0, 1],
   },
+  'one server, a later caller for one of two names': {
+    clients: 3,
+    setup: [...WARM, 'c1 tries to acquire the other name', 'c2 acquires both names', '2500 ms pass'],
+    moves: ['acquire other', 'hand over', 'try', 'extend'],
+    small: [3, 0, 1, 0],
+    large: [4, 0, 1, 0],
+  },
+  'one server, lost adoption': {
+    despite: { switchedOff: ['records-survive'], only: 'one holder' },
+    setup: [...TICKET, save('i1'), 'c2 adopts'],
+    moves: ['adopt', 'try', 'restart older', 'wait for a deadline'],
+    small: [1, 1, 1, 0],
+    large: [2, 1, 1, 1],
+  },
   'one server, two names': {
     clients: 3,
     setup: WARM,
@@ -368,11 +382,11 @@ const OUTLINES = {
 export type ScenarioName = keyof typeof OUTLINES;
 
 /** Scenarios that are repeated with another deployment. */
-const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Deployment>])[] = [
+const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Outline>])[] = [
   ['one server, hand-over', 'fast clients', { fast: 'clients' }],
   ['one server, restarts', 'INFO only outside scripts', { identity: 'outside' }],
   ['one server, rejected requests', "restart: 'nothing'", { options: { restart: 'nothing' } }],
-  ['one server, restarts', 'no INFO', { identity: 'witness' }],
+  ['one server, restarts', 'no INFO', { identity: 'witness', small: [2, 1, 1, 0] }],
   ['one server, restarts', 'no OBJECT', { identity: 'info' }],
   ['replica, failback', 'INFO only outside scripts', { identity: 'outside' }],
   ['replica, failover and failback', 'replica clock ahead', { clocksMs: [0, 3_600_000] }],
@@ -383,13 +397,14 @@ export function scenarioOf(name: ScenarioName, size: Size, changes: Partial<Outl
     setup,
     moves,
     goals = [],
+    despite,
     small,
     large,
     ...deployment
   }: Outline = { ...OUTLINES[name], ...changes };
   const [calls, faults, delays, waits] = size === 'small' ? small : large;
   const bounds: Budget = { calls, faults, delays, waits, saves: 1 };
-  return { name, deployment: { ...DEFAULTS, ...deployment }, setup, moves, bounds, goals };
+  return { name, deployment: { ...DEFAULTS, ...deployment }, setup, moves, bounds, goals, despite };
 }
 
 export function scenariosOf(size: Size): readonly Scenario[] {

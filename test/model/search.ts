@@ -207,7 +207,7 @@ function follow(run: Run, kinds: readonly MoveKind[], { label, delays }: Choice)
 function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, observer?: Observer): Run {
   const { scripts = loadScripts(), safeguards = {}, switchedOff = [], caches = newCaches() } = options;
   const { servers, isCluster, clocksMs } = deployment;
-  const setting: Setting = { ...deployment, ...caches, scripts, switchedOff };
+  const setting: Setting = { ...deployment, ...caches, scripts, switchedOff, delays: bounds.delays };
   const data = caches.runner.empty;
   const each = <T>(length: number, create: (index: number) => T) =>
     Array.from({ length }, (_, index) => create(index));

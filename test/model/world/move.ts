@@ -1,4 +1,5 @@
 /** The moves of the model. A scenario chooses kinds of moves, and the search tries each move that is possible. */
+import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Operation } from '../machine/protocol.ts';
 import { fieldOf } from '../machine/server.ts';
@@ -197,6 +198,10 @@ function burst(text: string, locks: number): Moves {
   });
 }
 
+function hasResumed({ input, parent }: ClientState): boolean {
+  return input.kind === 'resume' || (parent !== undefined && hasResumed(parent));
+}
+
 function shiftClock(run: Run, index: number, byMs: number): void {
   const server = run.server(index);
   server.master = { ...server.master, clockMs: server.master.clockMs + byMs };
@@ -261,6 +266,9 @@ export const MOVES = {
     const isClear =
       clients.every((client, index) => isRunning(index) || isFrozen(client)) && others.length === 0;
     if (!isCalm(run) || !isClear || waiters.length === 0 || holder === undefined || !isRunning(holder))
+      return [];
+    // A waiter that has been held up may be backing off, or may have lost its place.
+    if (run.state.left.delays < run.setting.delays || clients.some(({ state }) => hasResumed(state)))
       return [];
     const make = (next: Run) => {
       makeCall(next, holder, { kind: 'release' });
@@ -331,7 +339,9 @@ export const MOVES = {
   kill: ofClient('is killed', 'running', (run, client) => {
     const { state } = run;
     run.client(client).status = 'killed';
-    state.ledger = { ...state.ledger, hasLoss: true };
+    // A call of `runOnce` may already have used up its period.
+    const isInJob = run.client(client).state.output.pending.includes('runOnce');
+    state.ledger = { ...state.ledger, hasLoss: true, ...(isInJob && { jobAtMs: state.nowMs }) };
     for (const link of state.links[client] ?? []) Object.assign(link, { channels: [], replies: [] });
     run.observer?.onClient(run, client, { kind: 'pause' });
   }),

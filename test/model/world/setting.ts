@@ -37,6 +37,8 @@ export interface Subject {
 
 export interface Setting extends Deployment {
   readonly scripts: Scripts;
+  /** The number of delays that a run starts with. */
+  readonly delays: number;
   readonly switchedOff: readonly Assumption[];
   /** The caches of the steps that clients and scripts have made. Searches can share them. */
   readonly tree: Clients;
