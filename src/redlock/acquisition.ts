@@ -306,14 +306,15 @@ export class Acquisition {
       verdicts: this.#last?.verdicts ?? [],
       quorum: context.quorum.votes,
     };
-    const advice = isContended(evidence)
-      ? []
-      : adviceOf(evidence.verdicts, context.quorum, recovery.missing(this.#firstKey()));
+    const outage = !isContended(evidence) && {
+      advice: adviceOf(evidence.verdicts, context.quorum),
+      missing: recovery.missing(this.#firstKey()),
+    };
     return new LockUnavailable({
       ...evidence,
       resources: this.#given.resources,
       attempts: this.attempts,
-      advice,
+      ...outage,
     });
   }
 

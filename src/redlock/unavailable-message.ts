@@ -24,19 +24,8 @@ export function graceLeftMs(verdicts: readonly Verdict[], quorum: Quorum): numbe
   return Number.isFinite(leftMs) ? leftMs : 0;
 }
 
-/**
- * Returns the sentences to append to the error's message.
- * @param missing the instances that a new quorum is waiting for, each with its error
- */
-export function adviceOf(
-  verdicts: readonly Verdict[],
-  quorum: Quorum,
-  missing: readonly string[],
-): readonly string[] {
-  if (missing.length > 0)
-    return [
-      `A new quorum starts when all instances have answered once, and these have not: ${missing.join('; ')}`,
-    ];
+/** Returns the sentences to append to the error's message. */
+export function adviceOf(verdicts: readonly Verdict[], quorum: Quorum): readonly string[] {
   const leftMs = graceLeftMs(verdicts, quorum);
   if (leftMs === 0) return [];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;

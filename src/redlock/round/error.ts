@@ -63,6 +63,8 @@ export class LockUnavailable extends Error {
     readonly attempts: number;
     /** Sentences to append to the message, which say what to do. */
     readonly advice?: readonly string[];
+    /** The servers that a new quorum is still waiting for, each with its error. */
+    readonly missing?: readonly string[];
     /**
      * The verb for the operation that failed.
      * @defaultValue `'acquire'`
@@ -71,7 +73,12 @@ export class LockUnavailable extends Error {
   }) {
     const isContention = isContended(evidence);
     const cause = isContention ? undefined : evidence.verdicts.map(causeOf).find(Boolean);
-    super([describe(evidence, isContention), ...(evidence.advice ?? [])].join('. '), cause && { cause });
+    const { missing = [], advice = [] } = evidence;
+    const waiting = `A new quorum starts when all instances have answered once, and these have not: ${missing.join('; ')}`;
+    super(
+      [describe(evidence, isContention), ...(missing.length > 0 ? [waiting] : advice)].join('. '),
+      cause && { cause },
+    );
     this.isContention = isContention;
     this.name = 'LockUnavailable';
     this.resources = evidence.resources;
