@@ -64,6 +64,7 @@ export async function explain(
   const steps = [...moves, ...(found.goal !== undefined ? ['all faults end'] : [])];
   const text = [
     `${scenario.name}: "${found.property}" is violated.`,
+    ...(options.switchedOff ?? []).map((name) => `This search doesn't assume ${name}.`),
     ...(scenario.setup.length > 0 ? [`Setup: ${spellOutNames(scenario.setup.join('; '))}`] : []),
     ...steps.map((step, index) => `  ${index + 1}. ${spellOutNames(step)}`),
     '',
