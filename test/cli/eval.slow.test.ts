@@ -102,7 +102,9 @@ describe('tidelock eval', () => {
       stderr: expect.stringContaining('cannot be combined with --url'),
     });
     const unknown = await tidelock.run(['eval', '--compat', 'redis-9', echo]);
-    expect(unknown.stderr).toContain('Allowed choices are redis-7.0, redis-8.0, valkey-8.1, valkey-9.1');
+    expect(unknown.stderr).toContain(
+      'Allowed choices are redis-7.0, redis-8.0, redis-8.8, valkey-8.1, valkey-9.1',
+    );
   });
 
   it.concurrent('passes binary data through unchanged', async () => {

@@ -65,7 +65,7 @@ describe('the suite', () => {
       expect(String(outcome)).toBe(
         `Error: ${library.name} never acquired a lock in 2 runs, so no guarantee was tested. The first error was: TypeError: no such method`,
       );
-    expect(outcomes.size).toBe(14);
+    expect(outcomes.size).toBe(16);
   });
 
   it('fails every test if readLock names other resources than the library was asked for', async () => {
@@ -75,7 +75,7 @@ describe('the suite', () => {
     );
     for (const outcome of outcomes.values())
       expect(String(outcome)).toContain("The readLock function for plain-lock returned the resource 'lock:r");
-    expect(outcomes.size).toBe(14);
+    expect(outcomes.size).toBe(16);
   });
 
   it('fails every test of a library for one server that is given several', async () => {
@@ -89,7 +89,7 @@ describe('the suite', () => {
     const onOne = await outcomesOf((runner) =>
       lockSafetySuite(plainLock(), { runner, seeds: 2, space: { instances: [1] } }),
     );
-    expect([...onOne.values()]).toEqual(Array(14).fill(undefined));
+    expect([...onOne.values()]).toEqual(Array(16).fill(undefined));
   });
 
   it('fails every test with the reason if the library does not start', async () => {
@@ -100,7 +100,7 @@ describe('the suite', () => {
     const outcomes = await outcomesOf((runner) => lockSafetySuite(broken, { runner, seeds: 2 }));
     for (const outcome of outcomes.values())
       expect(String(outcome)).toMatch(/^Error: .* failed to start: Cannot find module '.\/no-such-file.js'/);
-    expect(outcomes.size).toBe(14);
+    expect(outcomes.size).toBe(16);
   });
 
   it('asks for describe and it where there are none', () =>

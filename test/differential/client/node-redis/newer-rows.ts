@@ -39,7 +39,8 @@ export const newerRows: NewerRows<Client> = {
   // Up to version 5 it gives the names.
   hScanValuesIterator: [(c) => [all(c.hScanValuesIterator('hash')).then((found) => found.length)], [2]],
   increx: [(c) => [c.increx('new')], [[1, 1]]],
-  incrExByFloat: [(c) => [c.incrExByFloat('new', 0.5)], [[0.5, 0.5]]],
+  // RESP2 has no floats, so there they arrive as strings.
+  incrExByFloat: [(c) => [c.incrExByFloat('new', 0.5).then((pair) => pair.map(Number))], [[0.5, 0.5]]],
   mSetEx: [
     (c) => [c.mSetEx({ m1: 'a', m2: 'b' }, { expiration: { type: 'EX', value: 60 } }), c.mGet(['m1', 'm2'])],
     [1, ['a', 'b']],
