@@ -65,6 +65,7 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
   const user = frame && (mapper(frame) ?? frame);
   const library = frames
     .slice(0, at < 0 ? undefined : at)
+    .filter(({ file }) => PACKAGE.test(file))
     .map(({ file, line }) => `${file.replace(PACKAGE, '')}:${line}`)
     .find((place) => !DRIVER.test(place));
   return { user: user && `${relative(process.cwd(), user.file)}:${user.line}`, library, isIndirect: at < 0 };

@@ -25,6 +25,9 @@ import { HistoryTable, StateKey } from './state-key.ts';
 const MAX_PERMUTED_CALLERS = 4;
 /** The limit on serial schedules, for each number of reorderings, that may run to explain one outcome. */
 const MAX_SERIAL_RUNS = 1_000;
+/** The limit on serial schedules with more reorderings than the outcome's own schedule. */
+const MAX_EXTRA_SERIAL_RUNS = 30;
+const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface State {
   readonly moves: readonly Move[];
@@ -96,6 +99,8 @@ export class ContextBoundedSearch {
   readonly #queues: Branch[][] = [];
   /** Branches that are redundant unless a later schedule reveals a conflict. */
   #deferred: Branch[] = [];
+  /** Whether a caller has had several operations that could run. */
+  #canReorder = false;
   #serialSearch: ContextBoundedSearch | undefined;
 
   constructor(runner: Runner, scope: Scope, options: SearchOptions) {
@@ -120,7 +125,7 @@ export class ContextBoundedSearch {
   get bound(): number {
     if (this.#states.size === 0) return -1;
     const next = this.#queues.findIndex((queue) => queue?.length > 0);
-    return next < 0 ? Number.POSITIVE_INFINITY : next - 1;
+    return next < 0 ? UNLIMITED : next - 1;
   }
 
   /** The number of branches that are waiting to be explored. */
@@ -133,11 +138,7 @@ export class ContextBoundedSearch {
    * fraction `budgetShare` of the budget is spent, or `maxRuns` schedules have run. Returns the first run that fails.
    * @throws Divergence
    */
-  async explore(
-    maxPreemptions: number,
-    budgetShare: number,
-    maxRuns = Number.POSITIVE_INFINITY,
-  ): Promise<Run | undefined> {
+  async explore(maxPreemptions: number, budgetShare: number, maxRuns = UNLIMITED): Promise<Run | undefined> {
     const { budget } = this.#runner;
     const maxUsed = budget.used + maxRuns;
     if (this.#states.size === 0) {
@@ -168,17 +169,20 @@ export class ContextBoundedSearch {
     const { outcome, moves, scope } = run;
     const { serial } = this;
     if (outcome === undefined || serial.explains(outcome)) return run;
-    // If the run has reordered a caller's own operations, it must be compared with serial executions that do so too.
+    // A caller's own operations may also be reordered in a serial execution. There can be very many of those, so only
+    // the ones with as many reorderings as this run are sure to be tried.
     const reorderings = moves.filter(
       (move) => move.kind === 'step' && (move.isLate || move.choice > 0),
     ).length;
-    if (reorderings > 0) {
-      this.#serialSearch ??= new ContextBoundedSearch(this.#runner, scope, {
+    if (reorderings > 0 || this.#canReorder) {
+      const search = (this.#serialSearch ??= new ContextBoundedSearch(this.#runner, scope, {
         ...this.#options,
         extendsSerial: serial,
-      });
-      for (let bound = 1; bound <= reorderings && !serial.explains(outcome); bound++) {
-        const failure = await this.#serialSearch.explore(bound, Number.POSITIVE_INFINITY, MAX_SERIAL_RUNS);
+      }));
+      for (let bound = 1; bound <= reorderings + 1 && !serial.explains(outcome); bound++) {
+        const failure = await (bound > reorderings
+          ? search.explore(UNLIMITED, UNLIMITED, MAX_EXTRA_SERIAL_RUNS)
+          : search.explore(bound, UNLIMITED, MAX_SERIAL_RUNS));
         if (failure !== undefined) return failure;
       }
     }
@@ -337,6 +341,7 @@ export class ContextBoundedSearch {
       expanded: new Set<string>(),
     };
     this.#states.set(name, state);
+    this.#canReorder ||= moves.some((move) => move.kind === 'step' && move.choice > 0);
     return state;
   }
 }

@@ -151,7 +151,8 @@ function listEvents(
   ];
 }
 
-function findAllEnds(program: Program, { isSerial }: { isSerial: boolean }): ReadonlySet<string> {
+/** In a `serial` execution, only the requests of one `Promise.all` can overlap. In a `sequential` one, none can. */
+function findAllEnds(program: Program, kind: 'all' | 'serial' | 'sequential'): ReadonlySet<string> {
   const [ends, visited] = [new Set<string>(), new Set<string>()];
   const visit = (text: string): void => {
     if (visited.has(text)) return;
@@ -159,8 +160,10 @@ function findAllEnds(program: Program, { isSerial }: { isSerial: boolean }): Rea
     const state: State = JSON.parse(text);
     const events = listEvents(program, state);
     if (events.length === 0) ends.add(describeEnd(program, state));
-    const busy = isSerial ? (state.waiting[0] ?? state.answered[0])?.index : undefined;
-    for (const [, apply] of events.filter(([index]) => index === (busy ?? index))) {
+    const busy = kind !== 'all' ? (state.waiting[0] ?? state.answered[0])?.index : undefined;
+    const own = events.filter(([index]) => index === (busy ?? index));
+    const isFixed = kind === 'sequential' && busy !== undefined;
+    for (const [, apply] of isFixed ? own.slice(state.answered.length > 0 ? -1 : 0).slice(0, 1) : own) {
       const next: State = JSON.parse(text);
       apply(next);
       visit(JSON.stringify(next));
@@ -223,7 +226,8 @@ export function createConnections(): readonly Redis[] {
 export type Verdict = 'race' | 'complete' | 'incomplete' | 'nothing to check';
 
 /**
- * With the default check, a complete search must pass only if every outcome is a serial one, and a race must be real.
+ * With the default check, a complete search must pass only if every outcome is a serial one, and a race needs an
+ * outcome that is not sequential.
  * With `finally`, it must see exactly the outcomes of the model.
  */
 export async function compareWithBruteForce(
@@ -240,14 +244,11 @@ export async function compareWithBruteForce(
       throw error;
     },
   );
-  const all = findAllEnds(program, { isSerial: false });
+  const all = findAllEnds(program, 'all');
   if (!program.usesDefaultCheck) {
     const expected = verdict === 'complete' ? all : [...all].filter((end) => seen.has(end));
     assert.deepStrictEqual([...seen].sort(), [...expected].sort());
-  } else if (verdict === 'race' || verdict === 'complete')
-    assert.strictEqual(
-      verdict,
-      all.size > findAllEnds(program, { isSerial: true }).size ? 'race' : 'complete',
-    );
+  } else if (verdict === 'complete') assert.strictEqual(all.size, findAllEnds(program, 'serial').size);
+  else if (verdict === 'race') assert.notStrictEqual(all.size, findAllEnds(program, 'sequential').size);
   return verdict;
 }
