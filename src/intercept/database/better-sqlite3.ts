@@ -25,11 +25,8 @@ interface Statement {
 
 function observeStatements({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   const Sqlite = exports as unknown as (new (file: string) => Sqlite) & { readonly prototype: object };
-  if (typeof Sqlite !== 'function') return;
-  // The class of statements isn't exported.
-  const unused = new Sqlite(':memory:');
-  const statements: object = Object.getPrototypeOf(unused.prepare('SELECT 1'));
-  unused.close();
+  const statements = findStatementPrototype(Sqlite);
+  if (statements === undefined) return;
   for (const name of ['run', 'get', 'all', 'iterate'])
     patches.wrap(
       statements,
@@ -53,6 +50,18 @@ function observeStatements({ exports }: LoadedModule, router: QueryRouter, patch
         return this;
       },
   );
+}
+
+/** The class of statements isn't exported. Returns undefined if the native module can't load, and so can't be in use. */
+function findStatementPrototype(Sqlite: new (file: string) => Sqlite): object | undefined {
+  try {
+    const unused = new Sqlite(':memory:');
+    const prototype: object = Object.getPrototypeOf(unused.prepare('SELECT 1'));
+    unused.close();
+    return prototype;
+  } catch {
+    return undefined;
+  }
 }
 
 function describeDatabase(owner: Sqlite): Database {

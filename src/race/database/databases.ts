@@ -110,8 +110,14 @@ export class Databases {
       (!this.#restores &&
         typeof entry.database.owner === 'object' &&
         entry.unusedSchedules++ > MAX_UNUSED_SCHEDULES);
+    for (const { database, saved } of this.#entries)
+      if (saved !== undefined && database.isClosed?.())
+        this.#problems.add(
+          `${database.name} couldn't be restored, because its client was closed. Keep the client open`,
+        );
     this.#entries = this.#entries.filter((entry) => !isStale(entry));
-    for (const entry of this.#entries) {
+    // Two entries may be the same database. The earlier one has saved the original data, so it must be restored last.
+    for (const entry of this.#entries.toReversed()) {
       const restore = await entry.saved;
       if (restore !== undefined) await this.#access(entry, restore);
     }
