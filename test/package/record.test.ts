@@ -26,8 +26,6 @@ const HARMLESS: readonly RegExp[] = [
   /value (ClusterNode|ReplicaSetNode|SentinelNode|Lock) new\(\d\) is gone/,
   /value (Cluster|ReplicaSet) \.start\(2\)\./,
   /value tidelockAdapter \(1\)\.without\.scripts\./,
-  // Programs catch these errors. Their constructors take undocumented facts, some of which were renamed by 0.2.
-  /value RaceFound new\(2\)\./,
   // The constructor takes a part of the finding that it took before.
   /value BrokenPromise new\(1\)\.\w+ is gone/,
   // These come from merging overloads: the new forms belong to new events and clients.

@@ -9,13 +9,17 @@ import { excerpt } from './excerpt.ts';
 
 /** The maximum number of alternatives or differences that a headline lists. */
 const MAX_LISTED = 4;
+const UNPROVEN =
+  '\nThere were too many serial executions to try them all. If the order within a `Promise.all` explains this outcome, check the callers with `finally` instead.';
 
 interface RaceFacts {
-  readonly schedule: string;
   readonly tried: number;
   readonly cause: unknown;
   readonly draw: () => string;
 }
+
+/** `order` is the former name of `schedule`. */
+type Replay = { readonly schedule: string } | { readonly order: string };
 
 /**
  * The error that {@link explore} rejects with when a schedule fails. Its message lists every step with its file and
@@ -51,10 +55,11 @@ export class RaceFound extends Error {
   readonly tried: number;
   readonly #draw: () => string;
 
-  constructor(message: string, { schedule, tried, cause, draw }: RaceFacts) {
+  constructor(message: string, facts: RaceFacts & Replay) {
+    const { tried, cause, draw } = facts;
     super(message, cause === undefined ? {} : { cause });
-    this.schedule = schedule;
-    this.order = schedule;
+    this.schedule = 'schedule' in facts ? facts.schedule : facts.order;
+    this.order = this.schedule;
     this.tried = tried;
     this.#draw = draw;
   }
@@ -89,7 +94,7 @@ function describeProblem(problem: Problem): string {
     case 'invariant':
       return `The \`${problem.name}\` check ${describeFailure(problem.error)}.`;
     case 'not serializable':
-      return `Race condition: ${describeMismatch(problem.outcome, problem.serial)}.`;
+      return `Race condition: ${describeMismatch(problem.outcome, problem.serial)}.${problem.isProven ? '' : UNPROVEN}`;
     default:
       return problem satisfies never;
   }

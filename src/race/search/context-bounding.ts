@@ -23,10 +23,11 @@ import { HistoryTable, StateKey } from './state-key.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;
-/** The limit on serial schedules, for each number of reorderings, that may run to explain one outcome. */
-const MAX_SERIAL_RUNS = 1_000;
-/** The limit on serial schedules with more reorderings than the outcome's own schedule. */
-const MAX_EXTRA_SERIAL_RUNS = 30;
+/** The limits on serial schedules that may run to explain one outcome. Between them, the budget decides. */
+const MIN_SERIAL_RUNS = 30;
+const MAX_SERIAL_RUNS = 2_000;
+/** The fraction of the budget after which a race is reported although serial schedules remain. */
+const SERIAL_SHARE = 0.7;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface State {
@@ -164,31 +165,43 @@ export class ContextBoundedSearch {
     return undefined;
   }
 
-  /** Applies the default check to a run with the callers of this search. */
+  /**
+   * Applies the default check to a run with the callers of this search. The schedules without a preemption aren't all
+   * the serial ones: a caller's own operations may run in another order, and the reductions may have merged states
+   * whose variables differ. So the others are run on demand, until one of them explains the outcome.
+   */
   async check(run: Run): Promise<Run> {
-    const { outcome, moves, scope } = run;
+    const { outcome, moves } = run;
     const { serial } = this;
     if (outcome === undefined || serial.explains(outcome)) return run;
-    // A caller's own operations may also be reordered in a serial execution. There can be very many of those, so only
-    // the ones with as many reorderings as this run are sure to be tried.
+    const { budget, sharesMemory } = this.#runner;
     const reorderings = moves.filter(
       (move) => move.kind === 'step' && (move.isLate || move.choice > 0),
     ).length;
-    if (reorderings > 0 || this.#canReorder) {
-      const search = (this.#serialSearch ??= new ContextBoundedSearch(this.#runner, scope, {
-        ...this.#options,
-        extendsSerial: serial,
-      }));
-      for (let bound = 1; bound <= reorderings + 1 && !serial.explains(outcome); bound++) {
-        const failure = await (bound > reorderings
-          ? search.explore(UNLIMITED, UNLIMITED, MAX_EXTRA_SERIAL_RUNS)
-          : search.explore(bound, UNLIMITED, MAX_SERIAL_RUNS));
-        if (failure !== undefined) return failure;
-      }
+    const mayHaveMerged = this.#options.reduces && sharesMemory && this.#scope.callers.length > 2;
+    const goal = this.#canReorder || mayHaveMerged ? UNLIMITED : reorderings;
+    const search = (this.#serialSearch ??= this.#createSerialSearch());
+    const isUnfinished = () => goal > 0 && search.bound < goal;
+    for (let runs = 0; runs < MAX_SERIAL_RUNS && isUnfinished(); runs++) {
+      if (runs >= MIN_SERIAL_RUNS && search.bound >= reorderings && budget.isSpent(SERIAL_SHARE)) break;
+      const failure = await search.explore(goal, UNLIMITED, 1);
+      if (failure !== undefined) return failure;
+      if (serial.explains(outcome)) return run;
     }
-    return serial.explains(outcome)
-      ? run
-      : { ...run, problem: { kind: 'not serializable', outcome, serial } };
+    return { ...run, problem: { kind: 'not serializable', outcome, serial, isProven: !isUnfinished() } };
+  }
+
+  #createSerialSearch(): ContextBoundedSearch {
+    const { memory } = this.#scope;
+    return new ContextBoundedSearch(
+      this.#runner,
+      { ...this.#scope, memory: memory === 'ignored' ? 'separate' : memory },
+      {
+        ...this.#options,
+        reduces: this.#options.reduces && !this.#runner.sharesMemory,
+        extendsSerial: this.serial,
+      },
+    );
   }
 
   #expand(state: State, parent: Branch | undefined): void {

@@ -38,7 +38,13 @@ export interface Scope {
 }
 
 export type Problem =
-  | { readonly kind: 'not serializable'; readonly outcome: Outcome; readonly serial: SerialOutcomes }
+  | {
+      readonly kind: 'not serializable';
+      readonly outcome: Outcome;
+      readonly serial: SerialOutcomes;
+      /** False if there were too many serial executions to compare the outcome with all of them. */
+      readonly isProven: boolean;
+    }
   /** `error` is undefined if the invariant returned false. */
   | { readonly kind: 'invariant'; readonly name: 'always' | 'finally'; readonly error: unknown }
   | { readonly kind: 'deadlock'; readonly caller: number; readonly error: unknown }

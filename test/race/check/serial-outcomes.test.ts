@@ -3,6 +3,7 @@ import nodeCrypto from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore, RaceFound } from '../../../src/race.ts';
+import { messageOf } from '../../support/race/reserve.ts';
 
 type Caller = (redis: Redis) => unknown;
 
@@ -146,4 +147,34 @@ it('reports a TypeError that only an interleaving causes', async () => {
     clients: [read, (redis) => redis.del('name')],
   });
   await expect(exploration).rejects.toThrow('the calls returned [throws TypeError, 1]');
+});
+
+it('accepts an outcome that a caller also has alone, if a reply in its `Promise.all` is late', async () => {
+  let stock = 0;
+  const store = { get: async () => stock, set: async (value: number) => void (stock = value) };
+  const readAndWrite = async () => {
+    const replies: unknown[] = [];
+    const reading = store.get().then((value) => replies.push(value));
+    await Promise.all([reading, store.set(1).then(() => replies.push('written'))]);
+    return replies;
+  };
+  // The reset makes the read return 0 after the write. Without the reset, only a late reply does that.
+  const reset = async () => void [await store.set(1), await store.set(0)];
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const options = { steps: { store }, setup: () => void (stock = 0), schedules: 150 };
+  const { summary } = await explore({ ...options, clients: [readAndWrite, reset] });
+  expect(summary).toMatch(/^races on Redis, databases and `steps` were fully checked/);
+});
+
+it('says so if it reports a race without having tried every serial execution', async () => {
+  const store = { get: async (id: number) => id };
+  const count = (ids: readonly number[]) => async (redis: Redis) => {
+    await Promise.all(ids.map((id) => store.get(id)));
+    await redis.set('total', Number(await redis.get('total')) + 1);
+  };
+  const report = (ids: readonly number[]) =>
+    messageOf(explore({ steps: { store }, clients: [count(ids), count(ids)], schedules: 100 }));
+  expect(await report([1])).toMatch(/^Race condition: total is 1, but [^\n]*\n\n/);
+  expect(await report([1, 2, 3, 4])).toContain('too many serial executions to try them all');
 });

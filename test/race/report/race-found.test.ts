@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
-import { explore } from '../../../src/race.ts';
+import { explore, RaceFound } from '../../../src/race.ts';
 import { messageOf, reserve, sellOneSeat, oneSeat as setup } from '../../support/race/reserve.ts';
 
 it('shows the simplest schedule, with a column for each caller', async () => {
@@ -84,4 +84,9 @@ it('shows scripts by name', async () => {
   const message = await messageOf(explore({ clients: [add, add] }));
   expect(message).toContain('EVAL <readTotal> total → nil');
   expect(message).toContain('EVAL <write-total> total 1 → nil');
+});
+
+it.each([{ schedule: 'abba' }, { order: 'abba' }])('can be constructed with %j', (replay) => {
+  const found = new RaceFound('Race', { ...replay, tried: 1, cause: undefined, draw: () => '<svg/>' });
+  expect([found.schedule, found.order]).toEqual(['abba', 'abba']);
 });

@@ -151,19 +151,21 @@ function listEvents(
   ];
 }
 
-/** In a `serial` execution, only the requests of one `Promise.all` can overlap. In a `sequential` one, none can. */
-function findAllEnds(program: Program, kind: 'all' | 'serial' | 'sequential'): ReadonlySet<string> {
+/** Returns the outcomes of `callers`. In a `serial` execution, only the requests of one `Promise.all` can overlap. */
+function findAllEnds(
+  program: Program,
+  kind: 'all' | 'serial',
+  callers: readonly number[],
+): ReadonlySet<string> {
   const [ends, visited] = [new Set<string>(), new Set<string>()];
   const visit = (text: string): void => {
     if (visited.has(text)) return;
     visited.add(text);
     const state: State = JSON.parse(text);
-    const events = listEvents(program, state);
+    const events = listEvents(program, state).filter(([index]) => callers.includes(index));
     if (events.length === 0) ends.add(describeEnd(program, state));
-    const busy = kind !== 'all' ? (state.waiting[0] ?? state.answered[0])?.index : undefined;
-    const own = events.filter(([index]) => index === (busy ?? index));
-    const isFixed = kind === 'sequential' && busy !== undefined;
-    for (const [, apply] of isFixed ? own.slice(state.answered.length > 0 ? -1 : 0).slice(0, 1) : own) {
+    const busy = kind === 'serial' ? (state.waiting[0] ?? state.answered[0])?.index : undefined;
+    for (const [, apply] of events.filter(([index]) => index === (busy ?? index))) {
       const next: State = JSON.parse(text);
       apply(next);
       visit(JSON.stringify(next));
@@ -226,9 +228,9 @@ export function createConnections(): readonly Redis[] {
 export type Verdict = 'race' | 'complete' | 'incomplete' | 'nothing to check';
 
 /**
- * With the default check, a complete search must pass only if every outcome is a serial one, and a race needs an
- * outcome that is not sequential.
- * With `finally`, it must see exactly the outcomes of the model.
+ * With the default check, the verdict must be the model's. A complete search passes only if every outcome is a serial
+ * one. A race is reported only if the callers in the report have an outcome that isn't.
+ * With `finally`, a complete search must see exactly the outcomes of the model, and an incomplete one only those.
  */
 export async function compareWithBruteForce(
   program: Program,
@@ -236,19 +238,24 @@ export async function compareWithBruteForce(
   schedules: number,
 ): Promise<Verdict> {
   const seen = new Set<string>();
+  let callers = program.callers.map((_, index) => index);
   const verdict = await explore({ ...toOptions(program, connections, seen), schedules }).then(
     ({ isComplete }): Verdict => (isComplete ? 'complete' : 'incomplete'),
     (error: Error) => {
-      if (error instanceof RaceFound) return 'race';
       if (error.message.startsWith('Nothing was checked')) return 'nothing to check';
-      throw error;
+      if (!(error instanceof RaceFound && program.usesDefaultCheck)) throw error;
+      const { schedule } = error;
+      if (schedule.endsWith('.')) callers = callers.filter((index) => schedule.includes('abc'.charAt(index)));
+      return 'race';
     },
   );
-  const all = findAllEnds(program, 'all');
+  const all = findAllEnds(program, 'all', callers);
   if (!program.usesDefaultCheck) {
     const expected = verdict === 'complete' ? all : [...all].filter((end) => seen.has(end));
     assert.deepStrictEqual([...seen].sort(), [...expected].sort());
-  } else if (verdict === 'complete') assert.strictEqual(all.size, findAllEnds(program, 'serial').size);
-  else if (verdict === 'race') assert.notStrictEqual(all.size, findAllEnds(program, 'sequential').size);
+  } else if (verdict === 'race' || verdict === 'complete') {
+    const serial = findAllEnds(program, 'serial', callers);
+    assert.strictEqual(verdict, [...all].every((end) => serial.has(end)) ? 'complete' : 'race');
+  }
   return verdict;
 }
