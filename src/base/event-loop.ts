@@ -61,7 +61,8 @@ export function rest(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-const startInterval = realOf(timers.setInterval, 'setInterval');
+/** The real `setInterval`, unaffected by fake timers. */
+export const startInterval = realOf(timers.setInterval, 'setInterval');
 /** The longest interval that Node accepts. */
 const LONGEST_INTERVAL_MS = 2 ** 31 - 1;
 

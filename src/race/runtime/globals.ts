@@ -6,9 +6,16 @@ import { AsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
-import { microtask, nextTick, nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
+import {
+  microtask,
+  nextTick,
+  nextTurn,
+  startInterval,
+  startTimeout,
+  stopTimeout,
+} from '../../base/event-loop.ts';
 import { drawName, RealWorld, type Timer, type World } from '../../base/world.ts';
-import type { Patches } from '../../intercept/base/patches.ts';
+import type { Method, Patches } from '../../intercept/base/patches.ts';
 import { virtualDate } from '../../simulation/virtual-date.ts';
 import { virtualCrypto } from '../../simulation/virtual-random.ts';
 import { abortSignalOf, virtualTimers } from '../../simulation/virtual-timer.ts';
@@ -59,9 +66,14 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
       if (typeof timer === 'object' && timer !== null) clearReal(timer as NodeJS.Timeout);
     };
   };
+  // A driver's timer, such as a pool's idle timeout, can outlive the exploration. Only Node's own can be cleared then.
+  const start = (virtual: unknown, real: typeof startTimeout | typeof startInterval) =>
+    new Proxy(virtual as Method, {
+      apply: (target, self, args) => Reflect.apply(stage.context.isInsideCall ? real : target, self, args),
+    });
   const own = {
-    setTimeout: globals.setTimeout,
-    setInterval: globals.setInterval,
+    setTimeout: start(globals.setTimeout, startTimeout),
+    setInterval: start(globals.setInterval, startInterval),
     clearTimeout: clear('clearTimeout'),
     clearInterval: clear('clearInterval'),
     // Use the real `setImmediate`. The test may have installed fake timers, which would stall the Redis clients.

@@ -126,6 +126,23 @@ it('gets replies in the order of its requests, also those about the connection',
   const { summary } = await explore({
     clients: [ask, ask],
     finally: (_, results) => results.every((text) => /^[12] PONG OK [12] [12]$/.test(text)),
+    sharesMemory: false,
   });
   expect(summary).toBe('all orders');
+});
+
+it('gives a driver timers that it can still clear after the exploration', async () => {
+  const timers: NodeJS.Timeout[] = [];
+  const pool = {
+    query: async () =>
+      void timers.push(
+        setTimeout(() => {}, 60_000),
+        setInterval(() => {}, 60_000),
+      ),
+  };
+  await explore({ steps: { pool }, clients: [() => pool.query(), () => pool.query()] });
+  const countTimers = () => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
+  const before = countTimers();
+  for (const timer of timers) clearTimeout(timer);
+  expect(before - countTimers()).toBeGreaterThan(4);
 });
