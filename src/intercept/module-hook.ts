@@ -133,7 +133,9 @@ export class LibraryHooks<Router> {
     );
     for (const file of files) {
       // A copy that can't be loaded can't be in use either.
-      const exports = await importNatively(file).catch(() => undefined);
+      const exports = await oncePerProcess(`ES module ${file}`, () =>
+        importNatively(file).catch(() => undefined),
+      );
       this.#seen.add(file);
       if (exports !== undefined)
         findModule(this.#libraries, file)?.hold?.(
