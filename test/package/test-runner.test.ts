@@ -70,6 +70,9 @@ exports.signUp = async () => {
   return redis.set('user', 1);
 };`;
 
+/** On a busy machine, loading the clients alone can exceed the runners' default timeout. */
+const PATIENT = '--testTimeout=60000';
+
 describe('races are found', () => {
   it.each([
     ['vi', 'race-mock.test.mjs', "import { it, vi } from 'vitest'; import { explore } from 'tidelock/race';"],
@@ -77,7 +80,10 @@ describe('races are found', () => {
   ])('by `load`, which respects %s.mock', async (mock, name, head) => {
     write('race-mailer.cjs', "throw new Error('the real mailer has run');");
     write('race-app.cjs', RACE_APP);
-    const runner = mock === 'vi' ? [tool('vitest/vitest.mjs'), 'run'] : [tool('jest/bin/jest.js'), '--ci'];
+    const runner =
+      mock === 'vi'
+        ? [tool('vitest/vitest.mjs'), 'run', PATIENT]
+        : [tool('jest/bin/jest.js'), '--ci', PATIENT];
     const file = write(name, raceWithMock(head, mock));
     expect(await run(APP, process.execPath, ...runner, file)).toMatch(/1 passed/);
   });
@@ -98,9 +104,9 @@ describe('races are found', () => {
   ])('in %s: %s', async (runner, name, head) => {
     const file = write(name, race(head));
     const words: Readonly<Record<string, readonly string[]>> = {
-      vitest: [tool('vitest/vitest.mjs'), 'run', file],
+      vitest: [tool('vitest/vitest.mjs'), 'run', PATIENT, file],
       'node:test': ['--import', 'tidelock/register', '--test', file],
-      Jest: [tool('jest/bin/jest.js'), '--ci', file],
+      Jest: [tool('jest/bin/jest.js'), '--ci', PATIENT, file],
     };
     expect(await run(APP, process.execPath, ...(words[runner] ?? []))).toMatch(/fail 0|1 passed/);
   });

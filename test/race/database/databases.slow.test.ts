@@ -3,7 +3,7 @@ import { PGlite } from '@electric-sql/pglite';
 import type { Redis } from 'ioredis';
 import pg from 'pg';
 import postgres from 'postgres';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../src/race.ts';
 import { hasPostgres, startPostgres } from '../../support/race/postgres.ts';
 import { messageOf } from '../../support/race/reserve.ts';
@@ -137,6 +137,19 @@ for (const [name, open] of Object.entries(DRIVERS))
     });
 
     if (name === 'PGlite') return;
+
+    it('restores the original rows if two clients use the database', async () => {
+      const second = open();
+      onTestFinished(async () => void (await second.close()));
+      const add =
+        ({ query }: Driver) =>
+        async () =>
+          void (await query('UPDATE items SET n = n + 1'));
+      expect(await explore({ ...OPTIONS, clients: [add(db), add(second)] })).toMatchObject({
+        isComplete: true,
+      });
+      expect(await stock()).toBe(1);
+    });
 
     it('finds a deadlock', async () => {
       const lock = (ids: readonly number[]) => () =>
