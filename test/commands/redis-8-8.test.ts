@@ -64,3 +64,16 @@ it.each([
   call('PING');
   expect([call('DBSIZE'), call(`EXISTS ${evicted}`)]).toEqual([1, 0]);
 });
+
+it.each([
+  ['redis-7.0', ['ann']],
+  ['redis-8.8', ['(redacted)']],
+] as const)('with %s, the slow log shows the user in ACL GETUSER and DELUSER as %s', (compat, shown) => {
+  const engine = new Engine({ compat, config: { 'slowlog-log-slower-than': '0' } });
+  for (const subcommand of ['GETUSER', 'DELUSER']) {
+    engine.call('ACL', subcommand, 'ann');
+    expect(engine.call('SLOWLOG', 'GET', 1)).toEqual([
+      expect.arrayContaining([['ACL', subcommand, ...shown]]),
+    ]);
+  }
+});

@@ -91,9 +91,13 @@ export const touch = command(
     keys: [keyRange(1, -1, 1, 'RO')],
     reply: 'integer',
   },
-  (ctx, argv) => {
+  ({ db, keyspace }, argv) => {
+    // TOUCH overrides CLIENT NO-TOUCH, also inside a script or transaction.
+    const { useRule } = keyspace;
+    keyspace.useRule = keyspace.policyRule;
     let found = 0;
-    for (let i = 1; i < argv.length; i++) if (ctx.db.read(arg(argv, i)) !== undefined) found++;
+    for (let i = 1; i < argv.length; i++) if (db.read(arg(argv, i)) !== undefined) found++;
+    keyspace.useRule = useRule;
     return found;
   },
 );

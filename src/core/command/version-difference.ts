@@ -28,6 +28,7 @@ interface RowChange {
   /** Overrides the `since` version that the command reports. */
   readonly origin?: string;
   readonly keys?: (before: readonly KeySpec[]) => readonly KeySpec[];
+  readonly secretsIn?: CommandSpec['secretsIn'];
 }
 
 /** Marks key specs as INCOMPLETE, meaning that they may miss keys. Redis then uses the command's own key parser. */
@@ -81,6 +82,11 @@ const CHANGES: readonly RowChange[] = [
     keys: () => [keyAt(1, 'OW UPDATE'), keyRange(2, -1, 1, 'RO ACCESS')],
   },
   { since: REDIS_7_2, commands: 'client|setinfo', tips: ON_ALL_NODES },
+  {
+    since: ['8.0', '8.0'],
+    commands: 'acl|getuser acl|deluser',
+    secretsIn: (argv) => [...argv.keys()].slice(2),
+  },
   { since: ['7.4', '9.0'], commands: 'hexpire hpexpire hexpireat hpexpireat', flags: '-denyoom' },
   {
     since: ['8.0', NEVER],
@@ -195,6 +201,7 @@ function changed(row: CommandSpec, change: RowChange): CommandSpec {
     complexity: change.complexity ?? row.complexity,
     since: change.origin ?? row.since,
     tips: change.tips ?? row.tips,
+    secretsIn: change.secretsIn ?? row.secretsIn,
     keys: change.keys === undefined ? row.keys : change.keys(row.keys ?? []),
   };
 }

@@ -330,8 +330,7 @@ export class Executor implements CommandRunner {
    */
   #runSpecially(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { keyspace } = this.#engine;
-    if ((session.guard & GUARD.noTouch) !== 0 && command.name !== 'touch')
-      keyspace.useRule = new Untouched(keyspace);
+    if ((session.guard & GUARD.noTouch) !== 0) keyspace.useRule = new Untouched(keyspace);
     try {
       return (session.guard & GUARD.told) === 0
         ? this.#runIfFits(session, command, argv)

@@ -53,7 +53,7 @@ const FRAME_BYTES = 7;
 /** @param limit `list-max-listpack-size`: a maximum element count, or if negative, a byte limit from LIMITS */
 function fitsListpack({ items, length }: ListValue, limit: number): boolean {
   const mostBytes = limit < 0 ? (LIMITS[Math.min(-limit, LIMITS.length) - 1] as number) : SAFE_BYTES;
-  if (length > (limit < 0 ? mostBytes : limit)) return false;
+  if (length > (limit < 0 ? mostBytes : Math.max(limit, 1))) return false;
   let size = FRAME_BYTES;
   for (let at = 0; at < length && size <= mostBytes; at++) size += packedBytes(items.get(at) as ByteString);
   return size <= mostBytes;

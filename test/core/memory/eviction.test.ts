@@ -136,6 +136,11 @@ describe('with maxmemory', () => {
     engine.call('TOUCH', 'k');
     expect(engine.call('OBJECT', 'IDLETIME', 'k')).toBe(0);
     engine.clock.advance(50_000);
+    engine.call('SET', 'other', 'v');
+    engine.clock.advance(50_000);
+    engine.call('EVAL', "redis.call('TOUCH', 'k') return redis.call('GET', 'other')", '0');
+    expect(['k', 'other'].map((key) => engine.call('OBJECT', 'IDLETIME', key))).toEqual([0, 50]);
+    engine.clock.advance(50_000);
     engine.call('CLIENT', 'NO-TOUCH', 'OFF');
     engine.call('GET', 'k');
     expect(engine.call('OBJECT', 'IDLETIME', 'k')).toBe(0);

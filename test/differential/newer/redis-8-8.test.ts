@@ -137,6 +137,13 @@ differential(
         'return cjson.decode_array_with_array_mt()',
       ].map((source) => exact('EVAL', source, 0)),
     ],
+    [
+      'a list of one element fits into a listpack of size 0',
+      ...inTurn(`
+        CONFIG SET list-max-listpack-size 0 | RPUSH l a | OBJECT ENCODING l | RPUSH l b | OBJECT ENCODING l
+        CONFIG SET list-max-listpack-size -2
+      `),
+    ],
     ['the key flags of a conditional SET', 'COMMAND GETKEYSANDFLAGS SET a b IFEQ c'],
     [
       'settings',
