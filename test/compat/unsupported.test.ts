@@ -22,6 +22,9 @@ it('calling one says so, unless the emulated server lacks it too', () => {
   const explanation = /^ERR unknown command .*\(tidelock does not support this command of Redis 8\.\d+\)$/;
   expect(() => new Engine().call('ft.search', 'index')).toThrow(explanation);
   expect(() => new Engine({ compat: 'redis-8.8' }).call('ARGET', 'k', 0)).toThrow(explanation);
+  expect(() => new Engine().call('CLUSTER', 'migration')).toThrow(
+    /^ERR unknown subcommand .*does not support/,
+  );
   expect(() => new Engine({ compat: 'redis-8.0' }).call('ARGET', 'k', 0)).toThrow(
     /beginning with: 'k' '0' $/,
   );

@@ -6,10 +6,10 @@
  * It is long because every step depends on private state about the running unit, which no other file may change.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import { OUT_OF_MEMORY, unknownSubcommand, wrongArity } from '../../base/error-reply.ts';
+import { OUT_OF_MEMORY, wrongArity } from '../../base/error-reply.ts';
 import { processRoom } from '../../base/memory/free-memory.ts';
 import { ErrorReply, type Reply, Sequence } from '../../base/reply.ts';
-import { unknownCommandIn } from '../../compat/unsupported.ts';
+import { unknownCommandIn, unknownSubcommandIn } from '../../compat/unsupported.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { Untouched } from '../../keyspace/usage/lfu.ts';
 import { BusyScriptRunner, type UnfinishedRequest } from '../busy/busy-script.ts';
@@ -88,7 +88,11 @@ export class Executor implements CommandRunner {
     if (found === undefined) return this.#refuse(session, { argv }, unknownCommandIn(engine.compat, argv));
     const command = found.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined)
-      return this.#refuse(session, { argv }, unknownSubcommand(found.name, argv[1] as ByteString));
+      return this.#refuse(
+        session,
+        { argv },
+        unknownSubcommandIn(engine.compat, found.name, argv[1] as ByteString),
+      );
     if (!fitsArity(command.arity, argv.length))
       return this.#refuse(session, { command, argv }, wrongArity(command.fullName));
     if (
