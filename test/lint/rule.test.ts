@@ -382,6 +382,7 @@ it.each([
   ['but not for one that is known', 'THROTTLE', 'redis7.2', 'unknown-command'],
   ['a command of a newer Redis is no typo', 'STTL', undefined, 'unfamiliar-command'],
   ['JSON may come from a module', 'JSON.GET', 'redis7.2', 'unfamiliar-command'],
+  ['a slip in a JSON command is an error', 'JSON.GETT', undefined, 'unknown-command'],
   ['but it can be too new', 'ARSET', 'redis8.6', 'too-new'],
 ])('of unknown commands, %s', (_title, name, target, rule) => {
   const options = target === undefined ? {} : { target };
@@ -391,6 +392,9 @@ it.each([
 it.each([
   ["redis.call('INCREX', KEYS[1], 'EX', 1)", '8.8.0'],
   ["redis.call('XTRIM', KEYS[1], 'MAXLEN', 9, 'ACKED')", '8.2.0'],
+  ["redis.call('XADD', KEYS[1], 'ACKED', 'MAXLEN', 9, '*', 'f', 'v')", '8.2.0'],
+  ["redis.call('XADD', KEYS[1], 'IDMP', 'p', ARGV[1], '*', 'f', 'v')", '8.6.0'],
+  ["redis.call('XADD', KEYS[1], 'IDMPAUTO', 'p', '*', 'f', 'v')", '8.6.0'],
   ["redis.call('ZUNION', 1, KEYS[1], 'AGGREGATE', 'COUNT')", '8.8.0'],
   ['cjson.decode_array_with_array_mt(true)', '8.4.0'],
 ])('says that %s requires Redis %s', (call, version) => {
@@ -398,6 +402,21 @@ it.each([
     { rule: 'too-new', message: expect.stringContaining(`requires Redis ${version}`) },
   ]);
   expect(lintScript(`return ${call}`, { target: 'redis8.8' })).toEqual([]);
+});
+
+it('only warns about an option of a Redis that is newer than tidelock', () => {
+  expect(lintScript("return redis.call('XREAD', 'MAXCOUNT', 5, 'STREAMS', KEYS[1], 0)")).toMatchObject([
+    { rule: 'unfamiliar-command', message: expect.stringContaining('requires Redis 8.10') },
+  ]);
+});
+
+it.each([
+  ["'UBOUND', ARGV[1], 'EX', 60, 'ENX'", []],
+  ['unpack(ARGV)', []],
+  ["'BYFLOAT', 0.5", ['type-error']],
+])('knows whether INCREX with %s returns numbers', (options, rules) => {
+  const source = `return redis.call('INCREX', KEYS[1], ${options})[1] > 3`;
+  expect(lintScript(source).map(({ rule }) => rule)).toEqual(rules);
 });
 
 it('takes half of ARGV for an integer', () => {

@@ -10,8 +10,8 @@ import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { suggestFix } from '../../portable/explanation.ts';
 import { type Judgement, judge, worstOf } from '../../portable/judge.ts';
 import type { RecordedScript, SeenUse } from '../../portable/record/use-recorder.ts';
-import type { Rule, Target, Verdict } from '../../portable/target/row.ts';
-import { refusalOfMember } from '../../portable/target/target.ts';
+import type { Addition, Rule, Target, Verdict } from '../../portable/target/row.ts';
+import { refusalOfAddition, refusalOfMember } from '../../portable/target/target.ts';
 import { guardedLines } from './guarded-line.ts';
 import { columnsOf } from './written-command.ts';
 
@@ -66,23 +66,29 @@ interface Judged extends Omit<Finding, 'place' | 'rule' | 'cure'> {
 export type JudgedScripts = ReadonlyMap<RecordedScript, readonly Judged[]>;
 
 export function judgeScripts(scripts: readonly RecordedScript[], targets: readonly Target[]): JudgedScripts {
-  const newer = targets.find(({ runsLua54 }) => runsLua54);
-  const lint = newer && scriptLinter({ target: newer.name });
+  const lint = scriptLinter({ target: targets.map(({ name }) => name).join(',') });
   return new Map(
     scripts.map((script) => [
       script,
-      [...judgeScript(script, targets), ...(lint ? judgeLua54(script, lint, targets) : [])],
+      [...judgeScript(script, targets), ...judgeSource(script, lint, targets)],
     ]),
   );
 }
 
-/** The scripts ran on Lua 5.1, so what Lua 5.4 would do differently is taken from the linter. */
-function judgeLua54(
+/**
+ * Takes from the linter what a recording doesn't show: options and functions that a target may be too old for, and code
+ * that Lua 5.4 would run differently.
+ */
+function judgeSource(
   { source }: RecordedScript,
   lint: ScriptLinter,
   targets: readonly Target[],
 ): readonly Judged[] {
-  return lint(fromText(source)).flatMap(({ line, inLua54 }) => {
+  return lint(fromText(source)).flatMap(({ line, inLua54, addition }) => {
+    if (addition !== undefined) {
+      const use = { line, command: addition.name, touched: [], declared: [] };
+      return [judgedOf(use, (target) => ofAddition(target, addition), targets)];
+    }
     if (inLua54 === undefined) return [];
     const judgeFor = ({ runsLua54 }: Target): Judgement =>
       runsLua54 ? { ...inLua54, rule: 'lua-version' } : { verdict: 'ok' };
@@ -187,6 +193,11 @@ function membersIn(code: readonly string[]): readonly (SeenUse & { readonly comm
 function ofMember(target: Target, member: string): Judgement {
   const fact = refusalOfMember(target, member);
   return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'member' };
+}
+
+function ofAddition(target: Target, addition: Addition): Judgement {
+  const fact = refusalOfAddition(target, addition);
+  return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'command' };
 }
 
 /** The worst verdict on each target for a script, or for all scripts of a package. */

@@ -58,7 +58,7 @@ export const xadd = command(
         notes: 'UPDATE instead of INSERT because of the optional trimming feature',
       },
     ],
-    syntax: `key [NOMKSTREAM +6.2.0] [${POLICY_SYNTAX} +8.2.0] [idempotency!one(IDMPAUTO producer-id|IDMP idmp(producer-id idempotent-id)) +8.6.0] [trim(strategy(MAXLEN|MINID +6.2.0) [operator(equal==|approximately=~)] threshold [LIMIT count +6.2.0])] id_or_auto(auto_id=*|id) field_value(field value) ...`,
+    syntax: `key [NOMKSTREAM +6.2.0] [${POLICY_SYNTAX} +8.2.0] [idempotency!one(IDMPAUTO producer-id|IDMP idmp(producer-id idempotent-id)) +8.6.0] [trim(strategy(MAXLEN|MINID +6.2.0) [operator(equal==|approximately=~)] threshold [LIMIT count +6.2.0])] id_or_auto(auto_id=*|id!id) field_value(field value) ...`,
     reply: 'string | string? with NOMKSTREAM',
     history: ['7.0.0 An ID can specify only the time, as `<ms>-*`.'],
   },

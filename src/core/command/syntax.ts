@@ -15,9 +15,9 @@ import type { Origin } from '../../compat/release.ts';
 /**
  * What Redis actually accepts for an argument. `positive` is an integer above 0, and `nothing` means that the argument
  * may be omitted. `one` marks a choice that allows only one option; other choices accept several, and the last one
- * wins.
+ * wins. `id` is a stream ID, which can't be mistaken for an option.
  */
-export type Taken = 'double' | 'string' | 'positive' | 'nothing' | 'one';
+export type Taken = 'double' | 'string' | 'positive' | 'nothing' | 'one' | 'id';
 
 /** An argument. If it has `parts`, it is a choice or a block of arguments. */
 export interface Argument extends Origin {

@@ -84,8 +84,8 @@ function findCommand(request: Words, around: CommandSurroundings): Command | und
   const name = (first.text as ByteString).toLowerCase();
   const container = commandTable.get(name);
   if (container === undefined) {
-    // Any name with a dot may belong to a module.
-    if (!name.includes('.')) reportUnknownCommand(first, around);
+    // Any name with a dot may belong to a module, but we know the commands of the JSON module.
+    if (!name.includes('.') || name.startsWith('json.')) reportUnknownCommand(first, around);
     return undefined;
   }
   if (container.subcommandNamed !== undefined && second !== undefined && second.text === undefined)

@@ -2,7 +2,7 @@
  * Types and helpers that all rules share. Each rule has a file in `src/lint/rule` with its description, check, messages
  * and fix, and a row in `src/lint/rule-table.ts`.
  */
-import type { Fact } from '../../portable/target/row.ts';
+import type { Addition, Fact } from '../../portable/target/row.ts';
 import type { Fix } from './fix.ts';
 
 /**
@@ -83,6 +83,8 @@ export type RuleName =
 export interface Details {
   /** Set if the problem is that Lua 5.4 runs this code differently. `tidelock portable` reports these too. */
   readonly inLua54?: Fact;
+  /** Set if a target may be too old for this option or function. `tidelock portable` reports these too. */
+  readonly addition?: Addition | undefined;
   /** Diagnostics of one rule with the same cause are shown once, with a count. */
   readonly cause?: string | undefined;
   /** The variable or function concerned, or the token at a syntax error. */

@@ -1,5 +1,5 @@
 /** Formats how the `--target` services respond to something in a script, for use in a diagnostic. */
-import type { Fact, Target } from '../../portable/target/row.ts';
+import type { Addition, Fact, Target } from '../../portable/target/row.ts';
 
 export interface Answer {
   readonly target: Target;
@@ -16,6 +16,8 @@ export interface Objection {
   readonly command?: string | undefined;
   /** Identifies the underlying problem. Of several diagnostics with the same cause, only one is shown. */
   readonly cause?: string;
+  /** Set if the problem is that the targets may be too old for this option or function. */
+  readonly addition?: Addition;
 }
 
 export function failsOnAny(answers: readonly Answer[]): boolean {

@@ -1,5 +1,6 @@
 /** Checks a call's arguments against the command's syntax: their number, their types and the names of options. */
 import { nearestName } from '../../base/option-name.ts';
+import { findUnsupportedForm } from '../../compat/unsupported.ts';
 import { type Command, fitsArity } from '../../core/command/command.ts';
 import { readSyntax } from '../../core/command/syntax.ts';
 import { error, type Report } from '../finding/rule.ts';
@@ -10,6 +11,7 @@ import { respell, type Word, type Words } from '../value/word.ts';
 import { checkUnpacked } from './empty-list.ts';
 import { checkFractionArgument } from './fraction-argument.ts';
 import { reportTooNewOption } from './too-new.ts';
+import { reportUnsupported } from './unknown-command.ts';
 
 export const COMMAND_ARGUMENTS = error(
   'arguments that the command rejects: too few or too many, an unknown option, or a value of the wrong type',
@@ -77,7 +79,9 @@ function reportMismatch(
   const name = shownName(command.fullName);
   const type = TYPE_TEXT[wanted.type];
   const meant = wrong?.text === undefined ? undefined : nearestName(wrong.text, options);
-  if (wrong === undefined)
+  const unsupported = findUnsupportedForm(name, wrong?.text ?? '');
+  if (unsupported !== undefined) reportUnsupported(`${name} ${wrong?.text}`, { ...unsupported, at }, report);
+  else if (wrong === undefined)
     report('command-arguments', at, `an argument is missing at the end; expected ${usageOf(command)}`);
   else if (type !== undefined)
     report(

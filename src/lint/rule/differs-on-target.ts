@@ -89,9 +89,9 @@ export class ValuesInKeys {
 }
 
 function report(problem: string, objection: Objection, services: Services): void {
-  const { at, answers, cause } = objection;
+  const { at, answers, cause, addition } = objection;
   if (answers.length > 0)
-    services.report('differs-on-target', at, describeAnswers(problem, objection), { cause });
+    services.report('differs-on-target', at, describeAnswers(problem, objection), { cause, addition });
 }
 
 /** Returns `n` if the value is `KEYS[n]`, unchanged. */

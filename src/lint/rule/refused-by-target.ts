@@ -3,12 +3,18 @@
  * accepts but runs differently is reported as `differs-on-target` instead.
  */
 import { bytes } from '../../base/bytes.ts';
+import type { Release } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
 import { mayWrite } from '../../core/command/request.ts';
 import { suggestFix } from '../../portable/explanation.ts';
 import { worstOf } from '../../portable/judge.ts';
-import type { Rule } from '../../portable/target/row.ts';
-import { refusalOf, refusalOfFlag, refusalOfMember } from '../../portable/target/target.ts';
+import type { Addition, Rule } from '../../portable/target/row.ts';
+import {
+  refusalOf,
+  refusalOfAddition,
+  refusalOfFlag,
+  refusalOfMember,
+} from '../../portable/target/target.ts';
 import { touchedByCommand } from '../../portable/touched-rule.ts';
 import { hasHead } from '../../script/shebang.ts';
 import { error } from '../finding/rule.ts';
@@ -17,6 +23,7 @@ import { describeAnswers, failsOnAny, type Objection } from '../portable/answer.
 import type { Services } from '../portable/services.ts';
 import type { Word, Words } from '../value/word.ts';
 import { reportDifference } from './differs-on-target.ts';
+import { findNewOption, NEW_FUNCTIONS } from './too-new.ts';
 
 export const REFUSED_BY_TARGET = error('a command or function that a `--target` service rejects');
 
@@ -25,6 +32,9 @@ export const REFUSED_BY_TARGET = error('a command or function that a `--target` 
  * default database for SELECT and is not a SORT pattern.
  */
 const UNKNOWN_ARGUMENT = bytes('0');
+
+/** Only options that are newer than this release are checked against the services. */
+const REDIS_8_0: Release = { product: 'redis', version: [8, 0] };
 
 const FIXES: Readonly<Record<string, string>> = { time: 'pass the time in ARGV' };
 
@@ -54,18 +64,33 @@ export function checkRefusedCommand(
     rules.map((rule) => suggestFix(rule)).find((each) => each !== undefined) ??
     (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
   report(name, { at, answers, fix, command: name, cause: name }, services);
+  const option = isCaught ? undefined : findNewOption(command, request, REDIS_8_0);
+  if (option !== undefined) checkRefusedAddition(option, at, services);
+}
+
+function checkRefusedAddition(addition: Addition, at: number, services: Services): void {
+  if (services.checksServer) return;
+  const answers = services.ask(at, (target) => refusalOfAddition(target, addition));
+  report(addition.name, { at, answers, cause: addition.name, addition }, services);
 }
 
 /** Checks a call of a sandbox function, such as `redis.set_repl`. */
 export function checkRefusedMember(name: string, at: number, services: Services): void {
+  const added = NEW_FUNCTIONS.find((each) => each.name === name);
+  if (added !== undefined && !isMentioned(name.slice(name.indexOf('.') + 1), services))
+    checkRefusedAddition(added, at, services);
   const member = /^(?:redis|server)\.(\w+)$/.exec(name)?.[1];
   if (member === undefined || services.checksServer) return;
-  const isTested = (): boolean => new RegExp(`\\.\\s*${member}\\b(?!\\s*\\()`).test(services.script.source);
   const answers = services.ask(at, (target) => {
     const refusal = refusalOfMember(target, name);
-    return refusal === undefined || isTested() ? undefined : refusal;
+    return refusal === undefined || isMentioned(member, services) ? undefined : refusal;
   });
   report(name, { at, answers, fix: `guard the call with 'if ${name} then'`, cause: name }, services);
+}
+
+/** Whether the script names a function without calling it, presumably to test whether it exists. */
+function isMentioned(member: string, { script }: Services): boolean {
+  return new RegExp(`\\.\\s*${member}\\b(?!\\s*\\()`).test(script.source);
 }
 
 /** Checks the `#!lua` line and its flags. */
@@ -86,10 +111,11 @@ export function checkRefusedHeader(isLibrary: boolean, services: Services): void
 }
 
 function report(subject: string, objection: Objection, services: Services): void {
-  const { at, answers, cause } = objection;
+  const { at, answers, cause, addition } = objection;
   if (failsOnAny(answers))
     services.report('refused-by-target', at, describeAnswers(`${subject} fails on your target`, objection), {
       cause,
+      addition,
     });
   else reportDifference(subject, objection, services);
 }

@@ -37,12 +37,7 @@ export function reportUnknownCommand(
   if (unsupported !== undefined) {
     const origin = { since: `${unsupported.since}.0`, fullName: name };
     if (target !== undefined && !isIn(target.release, origin)) checkTooNew(origin, at, { report, target });
-    else
-      report(
-        'unfamiliar-command',
-        at,
-        `${shownName(name)} requires Redis ${unsupported.since}; tidelock does not support it, so its arguments are not checked`,
-      );
+    else reportUnsupported(shownName(name), { ...unsupported, at }, report);
     return;
   }
   const nearest = nearestName(name, commandTable.declaredNames)?.toUpperCase();
@@ -56,6 +51,19 @@ export function reportUnknownCommand(
       `${text}: it is not in Redis 8.12 or Valkey 9.1; if it comes from a module or a newer server, silence this warning`,
     );
   else report('unknown-command', at, text, { fix: respell(word, isSlip ? nearest : undefined) });
+}
+
+/** Warns about a command or option that Redis has but tidelock lacks. */
+export function reportUnsupported(
+  name: string,
+  { since, at }: { readonly since: string; readonly at: number },
+  report: Report,
+): void {
+  report(
+    'unfamiliar-command',
+    at,
+    `${name} requires Redis ${since}; tidelock does not support it, so its arguments are not checked`,
+  );
 }
 
 /** Warns about a JSON command on a target that only has it if a module is loaded. */

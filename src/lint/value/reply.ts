@@ -78,7 +78,7 @@ function luaValue(form: ReplyForm, request: Words): Value {
     case 'map':
       return list(TEXT, 'unbounded');
     case 'tuple':
-      return list(TEXT, 'given');
+      return list(form.forms.every(({ kind }) => kind === 'integer') ? NUMBER : TEXT, 'given');
     case 'list': {
       const isWhole = form.length === 'any' && isWholeRange(request);
       const element = form.element.kind === 'tuple' ? TEXT : luaValue(form.element, request);
@@ -149,10 +149,15 @@ function tokensWithValue(args: readonly Argument[]): readonly string[] {
  */
 function whatever(values: readonly Value[]): Value {
   const [first = UNKNOWN] = values;
-  const isSame = values.every(
-    ({ types, table }) => ((types ^ first.types) & ~TYPE.false) === 0 && table?.kind === first.table?.kind,
-  );
-  return isSame ? (values.find(({ types }) => (types & TYPE.false) !== 0) ?? first) : UNKNOWN;
+  if (!values.every((value) => hasSameType(value, first))) return UNKNOWN;
+  return values.find(({ types }) => (types & TYPE.false) !== 0) ?? first;
+}
+
+function hasSameType(a: Value, b: Value): boolean {
+  if (((a.types ^ b.types) & ~TYPE.false) !== 0) return false;
+  if (a.table?.kind === 'list' && b.table?.kind === 'list')
+    return hasSameType(a.table.element, b.table.element);
+  return a.table?.kind === b.table?.kind;
 }
 
 /**

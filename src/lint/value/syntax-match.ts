@@ -12,7 +12,7 @@ import type { Target } from '../finding/target.ts';
  * The kind of argument expected: an option, a value of some type, or `nothing` at the end. `positive` is an integer
  * above 0.
  */
-export type Expected = 'option' | 'integer' | 'positive' | 'double' | 'text' | 'nothing';
+export type Expected = 'option' | 'integer' | 'positive' | 'double' | 'id' | 'text' | 'nothing';
 
 /** The argument that was expected where the match failed. */
 export interface Wanted {
@@ -41,6 +41,7 @@ const EXPECTED: Readonly<Record<string, Expected>> = {
   'unix-time': 'integer',
   double: 'double',
   positive: 'positive',
+  id: 'id',
 };
 /** Arguments that give the number of repetitions of the next argument, such as `numkeys`. */
 const COUNT = /^num(keys|fields|values)$/;
@@ -50,7 +51,7 @@ const SCORE_LIMITS = new Set(['min', 'max']);
 export interface Matching {
   /** Whether an unknown number of further arguments may follow. */
   readonly isOpen: boolean;
-  readonly target: Target | undefined;
+  readonly target: Pick<Target, 'release'> | undefined;
 }
 
 /** Returns the first argument that doesn't match the syntax, or undefined if all match. */
@@ -271,6 +272,7 @@ function wantedBy({ name, type, taken }: Argument): Wanted {
 function isOfType(text: ByteString, { type, name }: Wanted): boolean {
   if (type === 'integer') return parseInt64(text) !== undefined;
   if (type === 'positive') return Number(parseInt64(text) ?? 0) > 0;
+  if (type === 'id') return !/^[a-z]/i.test(text);
   if (type !== 'double') return true;
   const limit = SCORE_LIMITS.has(name) && text.startsWith('(') ? text.slice(1) : text;
   return parseDouble(limit as ByteString) !== undefined;

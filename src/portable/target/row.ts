@@ -3,7 +3,7 @@
  * target responds to each script behaviour that some servers don't allow. The data is in targets.ts, and the lookup
  * functions are in target.ts.
  */
-import type { Release } from '../../compat/release.ts';
+import type { Origin, Release } from '../../compat/release.ts';
 
 /**
  * `some-nodes` means that the outcome depends on which node the client sends the script to. `differs` means that the
@@ -73,6 +73,11 @@ export interface Fact {
   readonly note?: string | undefined;
   /** The evidence for this fact. Defaults to the target's `source`. */
   readonly source?: Source | undefined;
+}
+
+/** A command's option or a library function that older servers lack, such as `XADD IDMP`. */
+export interface Addition extends Origin {
+  readonly name: string;
 }
 
 /** A list of `[names, fact]` pairs. `names` is a space-separated list, and `fact` applies to every name in it. */

@@ -51,13 +51,20 @@ export function refusalOf(target: Target, command: string): Fact | undefined {
   const listed = factOf(target.commands, name) ?? factOf(target.commands, container);
   const row = commandTable.get(container);
   if (listed !== undefined || row === undefined) return listed;
-  if (target.release !== undefined) return isIn(target.release, row) ? undefined : { verdict: 'fails' };
-  const isUnchecked = row.group === 'json' ? !WITH_JSON.has(target.name) : isRecent(row);
-  if (!isUnchecked || ANY_VERSION.has(target.name)) return undefined;
-  return {
-    verdict: 'unknown',
-    note: `it requires Redis ${row.since}, and it is not known whether this target has it`,
-  };
+  if (row.group === 'json' ? !WITH_JSON.has(target.name) : isRecent(row))
+    return refusalOfAddition(target, row);
+  return target.release === undefined || isIn(target.release, row) ? undefined : { verdict: 'fails' };
+}
+
+/**
+ * Returns how a target treats a recent addition to Redis that targets.ts says nothing about. An addition that Valkey has
+ * too is assumed to be available, unless the target is known to be older.
+ */
+export function refusalOfAddition({ name, release }: Target, origin: Origin): Fact | undefined {
+  const note = origin.since === undefined ? 'only Valkey has it' : `it requires Redis ${origin.since}`;
+  if (release !== undefined) return isIn(release, origin) ? undefined : { verdict: 'fails', note };
+  if (ANY_VERSION.has(name) || origin.valkeySince !== undefined) return undefined;
+  return { verdict: 'unknown', note: `${note}, and it is not known whether this target has it` };
 }
 
 /** Whether a command is newer than the lists of missing commands in targets.ts. */

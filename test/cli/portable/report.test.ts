@@ -177,3 +177,22 @@ it('reports code that fails in Lua 5.4 for Dragonfly only', () => {
   ]);
   expect(Object.keys(unchecked)).toEqual(['dragonfly']);
 });
+
+it.each([
+  ["redis.call('XADD', KEYS[1], 'IDMPAUTO', 'p', '*', 'f', 'v')", '8.6.0'],
+  ["redis.call('ZUNION', 1, KEYS[1], 'AGGREGATE', 'COUNT')", '8.8.0'],
+  ["redis.call('INCREX', KEYS[1])", '8.8.0'],
+  ['cjson.decode_array_with_array_mt(false)', '8.4.0'],
+])('a target that may be too old for %s is not called ok', (source, version) => {
+  const text = report('text', 'cluster memorystore keydb', { 'new.lua': { source, keys: ['k'] } });
+  expect(text).toMatch(/^new\.lua +ok +unknown +fails$/m);
+  expect(text).toContain(`it requires Redis ${version}`);
+});
+
+it.each([
+  "redis.pcall('ZUNION', 1, KEYS[1], 'AGGREGATE', 'COUNT')",
+  'if cjson.decode_array_with_array_mt then cjson.decode_array_with_array_mt(false) end',
+  "redis.call('XADD', KEYS[1], '*', 'ACKED', 'IDMP')",
+])('an old target can run %s', (source) => {
+  expect(report('text', 'keydb', { 'new.lua': { source, keys: ['k'] } })).toMatch(/^new\.lua +ok$/m);
+});
