@@ -145,6 +145,8 @@ export const DIFFERENCES = {
   pushesAfterReply: ['7.2', '7.2'],
   /** An expire time in the past raises the `expired` event instead of `del`. */
   expiresAtOnce: [NEVER, '8.0'],
+  /** MSETEX raises a key's `expire` event before its `set` event. */
+  notifiesExpireFirst: ['8.4', NEVER],
   /** SET with an expire time in the past stores nothing. */
   storesNothingExpired: ['8.8', '8.0'],
   /** Client tracking covers the keys that a script actually reads, not the keys that it declares. */

@@ -77,3 +77,14 @@ it.each([
     ]);
   }
 });
+
+it.each([
+  ['redis-8.8', ['expire', 'set']],
+  ['valkey-9.1', ['set', 'expire']],
+] as const)('with %s, MSETEX raises the events %j', (compat, events) => {
+  const engine = new Engine({ compat, config: { 'notify-keyspace-events': 'KA' } });
+  const listener = new OurConnection(engine);
+  listener.call(['SUBSCRIBE', '__keyspace@0__:k']);
+  engine.call('MSETEX', 1, 'k', 'v', 'EX', 100);
+  expect(listener.received.map((message) => message.split('\r\n').at(-2))).toEqual(events);
+});

@@ -85,12 +85,14 @@ export const msetex = command(
       if (keys.some((key) => (ctx.db.write(key) !== undefined) !== wanted)) return 0;
     }
     const keepsExpiry = (options & OPTION.KEEPTTL) !== 0;
+    const { notifiesExpireFirst } = ctx.compat;
     for (const [i, key] of keys.entries()) {
       const value = arg(argv, 3 + 2 * i);
       ctx.db.replace(key, value, keepsExpiry);
       if (atMs !== undefined) ctx.db.setExpiry(key, atMs);
+      if (atMs !== undefined && notifiesExpireFirst) ctx.notify('g', 'expire', key);
       ctx.wrote('$', 'set', key);
-      if (atMs !== undefined) ctx.notify('g', 'expire', key);
+      if (atMs !== undefined && !notifiesExpireFirst) ctx.notify('g', 'expire', key);
       const lifetime = atMs === undefined ? [] : ['PXAT', String(millisecondsReply(atMs))];
       // Propagate as SET, which every server version can replay.
       ctx.effect('SET', key, value, ...(keepsExpiry ? ['KEEPTTL'] : lifetime));
