@@ -46,6 +46,8 @@ export function createScenario(
   // Instrument before `setup` runs, so that a connection pool used in `setup` also gets real timers.
   if (typeof steps !== 'function') instrument();
   sandbox.hookClients();
+  // A client that connects before its library is hooked seems to have a server of its own, and would be sent back to it.
+  if (loader !== undefined) loader.onPackageLoaded = () => sandbox.hookClients();
   return {
     callers: [
       ...clients.map((code) => toCaller(code, 'client')),

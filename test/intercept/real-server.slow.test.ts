@@ -100,3 +100,17 @@ it.each<[entry: string, clients: readonly string[], program: string, expected: s
   expect(real.call('KEYS', '*')).toEqual(['customer']);
   expect(real.call('INFO', 'commandstats')).not.toMatch(/cmdstat_(get|incr|flushall):/);
 });
+
+it("doesn't connect the clients of `load` to the real server afterwards, and lets the process exit", async () => {
+  const real = new Engine();
+  onTestFinished(() => real.close());
+  const { port } = await real.listen();
+  const output = await runProgram(`
+    import { explore } from 'tidelock/race';
+    process.env.REDIS_URL = 'redis://127.0.0.1:${port}';
+    const clients = [(app) => app.reserve('alice'), (app) => app.reserve('bob')];
+    const options = { load: 'test/race/load/app/seats.ts', clients, finally: () => true, seconds: 60 };
+    console.log((await explore(options)).isComplete);`);
+  expect(output).toBe('true\n');
+  expect(real.call('INFO', 'stats')).toContain('total_connections_received:0');
+});

@@ -21,12 +21,15 @@ const PACKAGE = /[\\/]node_modules[\\/]/;
 const REQUIRE = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
 export class ModuleLoader {
+  /** Called when a shared package has been imported for the first time, before the application can use it. */
+  onPackageLoaded = (): void => {};
   readonly #entry: string;
   readonly #env: NodeJS.ProcessEnv;
   readonly #aliases: PathsMatcher | undefined;
   readonly #translator: Translator;
   readonly #compiled: CompiledFiles = new Map();
   readonly #visited = new Set<string>();
+  readonly #packages = new Set<string>();
   readonly #mocks = new Map<string, unknown>();
   /** The modules with top-level await, dependencies first. */
   readonly #asyncModules: string[] = [];
@@ -78,7 +81,11 @@ export class ModuleLoader {
   #findShared(name: string): unknown {
     const file = isBuiltin(name) ? `node:${name}` : name;
     if (this.#mocks.has(file)) return this.#mocks.get(file);
-    return isShared(file) ? createRequire(this.#entry)(file) : undefined;
+    if (!isShared(file)) return undefined;
+    const exports: unknown = createRequire(this.#entry)(file);
+    if (!this.#packages.has(file)) this.onPackageLoaded();
+    this.#packages.add(file);
+    return exports;
   }
 
   #resolve(name: string, from: string, way: Way): string {
