@@ -20,6 +20,7 @@ const SCRIPTS = [
   'persistence',
   'append-log',
   'start',
+  'test-suite',
   'cluster',
   'lock-key',
   'locks',

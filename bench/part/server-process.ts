@@ -32,7 +32,7 @@ async function answers(port: number): Promise<boolean> {
   });
 }
 
-async function start(command: string, args: (port: number) => string[]): Promise<ServerProcess> {
+export async function start(command: string, args: (port: number) => string[]): Promise<ServerProcess> {
   const port = await freePort();
   const child: ChildProcess = spawn(command, args(port), { stdio: 'ignore' });
   const kill = (): void => void child.kill('SIGKILL');
@@ -73,10 +73,21 @@ export function isInstalled(command: string): boolean {
   }
 }
 
+/** The fields of /proc/PID/stat that follow the process's name. */
+function readStat(pid: number): readonly string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/** The user and system time of all descendants of this process that have exited and been waited for. */
+export function cpuSecondsOfChildren(): number {
+  const fields = readStat(process.pid);
+  return (Number(fields[13]) + Number(fields[14])) / 100;
+}
+
 /** Clock ticks of user and system time that a process has used, and its resident memory in MiB. */
 export function usage(pid: number): { readonly cpuSeconds: number; readonly residentMiB: number } {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = readStat(pid);
   const ticks = Number(fields[11]) + Number(fields[12]);
   return { cpuSeconds: ticks / 100, residentMiB: (Number(fields[21]) * 4096) / 2 ** 20 };
 }
