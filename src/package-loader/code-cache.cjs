@@ -82,6 +82,8 @@ function cacheIn(parent) {
   function keep(code) {
     if (unwritten.push(code) > 1) return;
     if (process.listenerCount('exit') < MOST_LISTENERS) process.once('exit', finish);
+    // Vitest kills its workers, so they never emit `exit`. It calls these listeners first.
+    globalThis.__vitest_worker__?.onCleanup?.(finish);
     // Use the real `setTimeout`, because a test may have installed fake timers and count the pending ones.
     const startTimeout = setTimeout.clock?._setTimeout ?? setTimeout;
     asOwnWork(() => {

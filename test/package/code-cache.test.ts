@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { APP } from './run.ts';
+import { APP, tool, write } from './run.ts';
 
 const ENGINE = join(APP, 'node_modules/tidelock/dist/part/engine.cjs');
 
@@ -44,6 +44,23 @@ it('is written by the first processes, and read by all', () => {
     return readFileSync(kept().get('lua') as string).at(-1);
   });
   expect(writers).toEqual([1, 2, 3, 4, 4, 4]);
+});
+
+it('is written for a file that loads late in a Vitest worker, which is killed instead of exiting', () => {
+  const file = write(
+    'late-script.test.mjs',
+    `import { setTimeout } from 'node:timers/promises';
+    import { Engine } from 'tidelock';
+    import { test } from 'vitest';
+    test('runs its first script after the early write', async () => {
+      const engine = new Engine();
+      await setTimeout(100);
+      engine.eval('return 1');
+    });`,
+  );
+  const env = { ...process.env, NODE_OPTIONS: '', NODE_COMPILE_CACHE: folder };
+  execFileSync(process.execPath, [tool('vitest/vitest.mjs'), 'run', file], { cwd: APP, env });
+  expect([...kept().keys()]).toContain('lua');
 });
 
 it('grows as long as programs call other functions', () => {
