@@ -1,6 +1,6 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
-import { patchedFengari } from './build/fengari.ts';
+import { compilerDigest, patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
 import { scriptRuntime } from './build/script-runtime.ts';
 import { familyContents } from './src/commands/table.ts';
@@ -41,6 +41,7 @@ export const code: Options = {
   external: ['vitest'],
   define: {
     __TIDELOCK_VERSION__: JSON.stringify(version),
+    __COMPILER_DIGEST__: JSON.stringify(compilerDigest()),
     __SCRIPT_RUNTIME__: JSON.stringify(scriptRuntime()),
     __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(familyContents())),
   },

@@ -1,6 +1,7 @@
 /** Puts fengari's patched parser into a bundle, in place of src/vm/fengari/link.ts, which patches it at run time. */
+import { createHash } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import type { Plugin } from 'esbuild';
+import { buildSync, type Plugin } from 'esbuild';
 import { fengariPath, linkerSource } from '../src/vm/fengari/link.ts';
 
 /** As in a release build of C Lua, assertions are compiled out. Tests and fuzzers run the sources, which keep them. */
@@ -22,3 +23,16 @@ export const patchedFengari: Plugin = {
     }));
   },
 };
+
+/** Hashes the patched parser and every source file that it uses, so that cached bytecode never outlives its compiler. */
+export function compilerDigest(): string {
+  const { outputFiles } = buildSync({
+    absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
+    entryPoints: ['src/vm/fengari/parser.ts'],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    write: false,
+  });
+  return createHash('sha1').update(`${outputFiles[0]?.text}${linkerSource()}`).digest('hex');
+}

@@ -124,6 +124,8 @@ export const PARTS: Parts = {
     'engine/script/ldb-dialog.ts': ['engine/script/lua-script-runner.ts'],
     'engine/script/handed-call.ts': ['engine/script/watched-scripts.ts'],
   },
+  // The servers of tests usually find their scripts in the compile cache.
+  parser: { 'vm/fengari/parser.ts': ['vm/vm.ts'] },
   compiler: { 'vm/compile/chunk.ts': ['vm/vm.ts', 'vm/interpret/chunk.ts'] },
   messages: {
     'vm/runtime/name.ts': ['access', 'arithmetic', 'call', 'state'].map((name) => `vm/runtime/${name}.ts`),

@@ -267,7 +267,16 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'node:url',
     'node:vm',
   ],
-  testing: ['node:module', 'node:net', 'node:worker_threads', 'node:fs', 'node:os', 'node:path'],
+  testing: [
+    'node:crypto',
+    'node:v8',
+    'node:module',
+    'node:net',
+    'node:worker_threads',
+    'node:fs',
+    'node:os',
+    'node:path',
+  ],
   // Only their types, for the clients that callers are given.
   race: ['ioredis', 'redis'],
   'ioredis.ts': ['ioredis'],
@@ -290,7 +299,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|base\/debug\/|base\/memory\/heap|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
+    /^(cli\/|editor\/|base\/debug\/|base\/memory\/heap|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option|disk-cache)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [

@@ -56,3 +56,12 @@ export interface RunTerms {
   readonly maySuspend: boolean;
   readonly limits?: ScriptLimits | undefined;
 }
+
+/** A store for compiled Lua that outlives an engine. testing/disk-cache.ts implements it. */
+export interface CompileCache {
+  /**
+   * Returns a copy of the result that is stored under `key`, or else calls `compile` and stores its result. That result
+   * must be plain data, and must depend on nothing but the key.
+   */
+  get<Compiled>(key: string, compile: () => Compiled): Compiled;
+}

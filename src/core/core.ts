@@ -1,4 +1,6 @@
 /** Core: wires together the parts of one Redis server: the keyspace, clients, command execution and monitoring. */
+
+import type { CompileCache } from '../base/script-call.ts';
 import type { World } from '../base/world.ts';
 import { type Behaviour, REDIS_7_0 } from '../compat/compat.ts';
 import { Memory } from '../keyspace/usage/memory.ts';
@@ -62,6 +64,8 @@ export class Core implements RunningEngine {
   readonly effects = new EffectStream();
 
   readonly scripts = new OnDemand<ScriptRunner>();
+  /** Set for the servers of tests, which see the same scripts in every file. */
+  compileCache: CompileCache | undefined;
   readonly replication = new OnDemand<NeighbourReplication<Core>>();
   readonly persistence = new OnDemand<Persistence>();
   readonly logSync = new LogSync();

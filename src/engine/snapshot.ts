@@ -24,6 +24,7 @@ class Contents implements Snapshot {
 export function snapshotOf(original: Core): Snapshot {
   const { world, compat, commands } = original;
   const core = new Core(world, commands, Object.assign(new Config(), original.config), compat);
+  core.compileCache = original.compileCache;
   core.scripts.make = () => luaScriptRunner(core);
   copyInto(core, original);
   return new Contents(core);

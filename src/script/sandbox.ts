@@ -4,6 +4,7 @@
  */
 import { bytes } from '../base/bytes.ts';
 import { untilNul } from '../base/error-reply.ts';
+import type { CompileCache } from '../base/script-call.ts';
 import {
   fieldTable,
   type Library,
@@ -34,6 +35,8 @@ export interface VmOptions extends BudgetOptions {
   readonly onVm?: (vm: LuaVm) => void;
   /** Whether the script or library being loaded may declare Upstash's flag `allow-key-locking`. Defaults to false. */
   readonly acceptsKeyLocking?: () => boolean;
+  /** Spares parsing an EVAL script that another engine has already parsed. */
+  readonly compileCache?: CompileCache | undefined;
   /** Wraps the host that scripts call commands through. */
   readonly aroundHost?: (host: ScriptHost) => ScriptHost;
 }

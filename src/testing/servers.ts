@@ -16,6 +16,7 @@ import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 import type { StartedCluster, StartedNode, StartedReplicaSet } from '../intercept/base/started-group.ts';
 import type { SocketlessOptions } from '../server/ioredis-connector.ts';
 import type { Node } from './client-commands.ts';
+import { findDiskCache } from './disk-cache.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
@@ -75,6 +76,7 @@ export class Servers {
   #config = new ServersConfig();
   readonly #entrances = new Map<Engine, Entrance[]>();
   readonly #stopped = new Set<Engine>();
+  readonly #compileCache = findDiskCache();
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #gate = gateOfParent();
   /** @internal */
@@ -320,6 +322,7 @@ export class Servers {
   }
 
   #add(place: string, engine: Engine): Engine {
+    engine.core.compileCache = this.#compileCache;
     this.#engines.set(place, engine);
     this.#blank.set(engine, engine.snapshot());
     return engine;

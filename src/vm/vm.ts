@@ -3,8 +3,10 @@
  * fuel runs out. The VM meters its work in units of fuel, so that a script can be stopped or paused. index.ts has a map
  * of the directories.
  */
+
 import { isRangeError } from '../base/error.ts';
 import { checkHeapRoom } from '../base/memory/heap.ts';
+import type { CompileCache } from '../base/script-call.ts';
 import { bothOf, type Probe } from './code/probe.ts';
 import { OP, opOf, type Proto } from './code/proto.ts';
 import { compileChunk } from './compile/chunk.ts';
@@ -105,9 +107,14 @@ export class LuaVm {
    * Like `compile`, for a chunk that may only run once: it is interpreted until it becomes hot. Also returns all its
    * string constants, which include the names of the globals that it uses.
    */
-  read(source: string, chunkName: string): { body: LuaFunction; strings: ReadonlySet<string> } {
+  read(
+    source: string,
+    chunkName: string,
+    cache?: CompileCache,
+  ): { body: LuaFunction; strings: ReadonlySet<string> } {
     return withinMemory(() => {
-      const proto = parse(source, chunkName, FROM_OUTSIDE);
+      const compile = (): Proto => parse(source, chunkName, FROM_OUTSIDE);
+      const proto = cache?.get(`${chunkName.length}:${chunkName}${source}`, compile) ?? compile();
       return { body: this.#interpret(proto), strings: collectStrings(proto, new Set()) };
     });
   }

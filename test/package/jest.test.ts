@@ -58,6 +58,20 @@ const FILES: Readonly<Record<string, string>> = {
       const client = new (require('ioredis'))();
       expect([await client.get('key'), await client.pfadd('visitors', 'a')]).toEqual(['value', 1]);
     });`,
+  'cached-script.test.js': `
+    const { servers } = require('tidelock/register');
+    test('runs a script from the bytecode cache, which the server does not reveal', () => {
+      const engine = servers.at();
+      const script = 'local function twice(n) return {n, n} end return twice(#ARGV[1])';
+      const sha = require('node:crypto').createHash('sha1').update(script).digest('hex');
+      for (const attempt of ['parsed', 'cached']) {
+        expect(engine.call('SCRIPT', 'EXISTS', sha)).toStrictEqual([0]);
+        expect(engine.eval(script, [], [attempt])).toStrictEqual([6, 6]);
+        expect(() => engine.eval(script)).toThrow(Error);
+        servers.reset();
+      }
+      expect(require('node:fs').readdirSync('node_modules/.cache/tidelock-lua')).not.toEqual([]);
+    });`,
   'module.test.mjs': `
     import { Redis } from 'ioredis';
     import { createClient } from 'redis';
@@ -131,7 +145,7 @@ describe.each([29, 30])('Jest %i', (version) => {
   it.each(['--runInBand', '--maxWorkers=2'])('passes with %s', async (flag) => {
     // Without a cache, Jest can't tell that the tests are quick enough to do without workers.
     const output = await jest([], flag, '--no-cache');
-    expect(output).toMatch(/Tests: +7 passed, 7 total/);
+    expect(output).toMatch(/Tests: +8 passed, 8 total/);
     // Jest's notes about slow exits depend on the machine's load. A real leak makes the run in band hang.
     expect(output).not.toMatch(/Error|Warning|JEST-01/);
   });

@@ -53,7 +53,11 @@ export interface RunnerOptions extends VmOptions {
 
 /** Creates the runner for an engine's scripts and functions. */
 export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner {
-  const options = { acceptsKeyLocking: () => acceptsKeyLocking(core), ...given };
+  const options = {
+    acceptsKeyLocking: () => acceptsKeyLocking(core),
+    compileCache: core.compileCache,
+    ...given,
+  };
   const { ctx } = core.executor;
   const caller = new ScriptCaller(core, ctx);
   const host = options.aroundHost?.(caller) ?? caller;

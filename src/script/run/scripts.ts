@@ -133,7 +133,7 @@ export class Scripts {
 
   #compileBody(body: ByteString): ReturnType<LuaVm['read']> {
     try {
-      return this.#open().vm.read(body, CHUNK);
+      return this.#open().vm.read(body, CHUNK, this.#options.compileCache);
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
       throw new ErrorReply(oneLine(`ERR Error compiling script (new function): ${error.message}`));
