@@ -1,6 +1,6 @@
 /**
- * The arguments and limits of a script or function call. The engine and the Lua runtime share these types, so that
- * neither has to import the other.
+ * The arguments and limits of a script or function call, and the cache for its bytecode. The engine and the Lua runtime
+ * share these types, so that neither has to import the other.
  */
 import type { ByteString } from './bytes.ts';
 

@@ -15,10 +15,11 @@ import { interpret } from './operation.ts';
 
 /**
  * A chunk is compiled once the interpreter has executed enough of its instructions. The threshold is `PATIENCE`, plus
- * `PATIENCE_EACH` times the number of instructions in the chunk.
+ * `PATIENCE_EACH` times the number of instructions in the chunk. A large script then runs a few dozen times before it is
+ * compiled, which is more often than most test files call it.
  */
 const PATIENCE = 1000;
-const PATIENCE_EACH = 10;
+const PATIENCE_EACH = 30;
 /** When deciding whether a chunk is hot enough to compile, each call counts as this many instructions. */
 const CALL_WORK = 20;
 /**
