@@ -46,7 +46,7 @@ export function instanceContract(
     const acquire = async () => instance.evaluate(scripts.acquire, [...record(), ...KEYS], ACQUIRE, signal);
     const release = async () => {
       const publish = instance.isCluster === true ? 'SPUBLISH' : 'PUBLISH';
-      const args = [...ACQUIRE.slice(0, 3), '0', publish, '1', 'me', '2'];
+      const args = [...ACQUIRE.slice(0, 3), '0', publish, '1', 'me', '2', '0'];
       return instance.evaluate(scripts.release, [...record(), ...KEYS, 'lock:wait:{a}'], args, signal);
     };
 

@@ -88,7 +88,8 @@ return run('local print = ... ' .. ARGV[1], ARGV[2])
 
 /** What each prints as a script of our own engine. */
 export function scriptPrinter(): (program: Program) => string {
-  const engine = new Engine({ clock: 'manual' });
+  // By default, cjson also has a function of Redis 8.4.
+  const engine = new Engine({ clock: 'manual', compat: 'redis-7.0' });
   return (program) => {
     engine.call('FLUSHALL');
     engine.call('SCRIPT', 'FLUSH');
