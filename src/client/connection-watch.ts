@@ -4,6 +4,7 @@
  */
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
+import type { Instance } from './instance.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -40,6 +41,7 @@ class ConnectionWatch {
   error: Error | undefined;
   readonly reconnects = new WeakListeners();
   readonly ends = new WeakListeners();
+  readonly lastSeen: NonNullable<Instance['lastSeen']> = new Map();
   #isLost = false;
 
   constructor(client: Emitter) {

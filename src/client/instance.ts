@@ -98,4 +98,10 @@ export interface Instance {
    * Closes whatever the adapter has opened itself, such as subscriber connections. It must not close the user's client.
    */
   close?(): void | Promise<void>;
+  /**
+   * What any Redlock on this client last saw of each restart record. A new Redlock needs it to tell a server that has
+   * lost its data from a new one.
+   * @internal
+   */
+  readonly lastSeen?: Map<string, { readonly id: string; readonly since: string }>;
 }

@@ -8,7 +8,7 @@ import { type CommandSender, commandClassOf, evalshaMaker } from './evalsha-comm
 import type { Instance, Script } from './instance.ts';
 import { clusterSource, type DuplicableClient, type NodeMap, plainSource } from './ioredis-subscription.ts';
 import { isNoScript } from './reply-word.ts';
-import { Subscriber } from './subscriber.ts';
+import { subscribing } from './subscriber.ts';
 import { lending, waitingForDisk } from './wait-aof.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
@@ -61,12 +61,10 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   const instance = { name: addressOf(client) ?? name, evaluate };
   if (!isIoredis(client)) return instance;
   const isCluster = client.isCluster === true;
-  const subscriber = new Subscriber(isCluster ? clusterSource(asNodeMap(client)) : plainSource(client));
   return {
     ...instance,
     isCluster,
-    subscribe: (...listening) => subscriber.listen(...listening),
-    close: subscriber.close,
+    ...subscribing(client, isCluster ? clusterSource(asNodeMap(client)) : plainSource(client)),
     ...(isCluster ? {} : diskOf(client, evaluate)),
   };
 }

@@ -15,7 +15,7 @@ import {
   singleSource,
 } from './node-redis-subscription.ts';
 import { isNoScript } from './reply-word.ts';
-import { namesAt, Subscriber, type SubscriptionSource } from './subscriber.ts';
+import { namesAt, subscribing } from './subscriber.ts';
 import { lending, waitingForDisk } from './wait-aof.ts';
 
 interface EvalOptions {
@@ -92,7 +92,7 @@ function plainInstance(client: PlainClient, name: string): Instance {
     evaluate,
     evaluateOnDisk: onDiskOf(client, commands, evaluate),
     ...factsOf(sendOf(commands)),
-    ...subscribing(singleSource(client, namesAt(keyAt(commands)))),
+    ...subscribing(client, singleSource(client, namesAt(keyAt(commands)))),
   };
 }
 
@@ -110,7 +110,7 @@ function poolInstance(pool: Pool, name: string): Instance {
       }),
     syncedRun: () => pool.execute((client) => syncedRunOf(sendOf(client))),
     info: async () => String(await pool.execute((client) => client.sendCommand(['INFO']))),
-    ...subscribing(poolSource(pool as ClientPool, namesAt(keyAt(pool)))),
+    ...subscribing(pool, poolSource(pool as ClientPool, namesAt(keyAt(pool)))),
   };
 }
 
@@ -128,7 +128,7 @@ function sentinelInstance(sentinel: Sentinel, name: string): Instance {
       },
     }),
     syncedRun: () => sentinel.use((lease) => syncedRunOf((words) => lease.sendCommand(false, [...words]))),
-    ...subscribing(sentinelSource(sentinel, namesAt(keyAt(sentinel)))),
+    ...subscribing(sentinel, sentinelSource(sentinel, namesAt(keyAt(sentinel)))),
   };
 }
 
@@ -138,15 +138,10 @@ function clusterInstance(cluster: Cluster, name: string): Instance {
     name,
     isCluster: true,
     evaluate: isOld ? routed(cluster) : evaluator(cluster),
-    ...subscribing(clusterSource(cluster, isOld ? async (channel) => channel : namesAt(keyAt(cluster)))),
-  };
-}
-
-function subscribing(source: SubscriptionSource): Pick<Instance, 'subscribe' | 'close'> {
-  const subscriber = new Subscriber(source);
-  return {
-    subscribe: (...listening) => subscriber.listen(...listening),
-    close: subscriber.close,
+    ...subscribing(
+      cluster,
+      clusterSource(cluster, isOld ? async (channel) => channel : namesAt(keyAt(cluster))),
+    ),
   };
 }
 

@@ -1,12 +1,12 @@
 /**
- * Manages the subscriptions of one instance. Each server gets one dedicated connection that never reconnects by itself,
- * because clients differ in what they resubscribe to, and none reports whether that succeeded.
+ * Manages the subscriptions of one client, for all Redlock objects that use it. Each server gets one dedicated
+ * connection that never reconnects by itself, because clients differ in what they resubscribe to, and none reports whether that succeeded.
  *
  * When a connection is lost, it is closed and its listeners are notified; the next listener opens a new one. A
  * connection is also closed with its last subscription, so that it doesn't keep the process alive.
  */
 
-import type { Unsubscribe } from './instance.ts';
+import type { Instance, Unsubscribe } from './instance.ts';
 import { textOf } from './reply-word.ts';
 
 /** A client's subscribed connection. */
@@ -35,6 +35,8 @@ export interface SubscriptionSource {
 }
 
 interface Listener {
+  /** The Instance that has subscribed. */
+  readonly owner: object;
   readonly onMessage: (message: string) => void;
   onLost: (cause?: unknown) => void;
 }
@@ -55,7 +57,24 @@ interface Connection {
   readonly lose: () => void;
 }
 
-export class Subscriber {
+const subscribers = new WeakMap<object, Subscriber>();
+
+/** Returns an Instance's methods for subscribing. All instances of one client share their connections. */
+export function subscribing(
+  client: object,
+  source: SubscriptionSource,
+): Required<Pick<Instance, 'subscribe' | 'close'>> {
+  const subscriber = subscribers.get(client) ?? new Subscriber(source);
+  subscribers.set(client, subscriber);
+  const owner = {};
+  return {
+    subscribe: (channel, onMessage, onLost = () => {}) =>
+      subscriber.listen(channel, { owner, onMessage, onLost }),
+    close: () => subscriber.close(owner),
+  };
+}
+
+class Subscriber {
   readonly #source: SubscriptionSource;
   readonly #connections = new Map<string, Connection>();
 
@@ -64,20 +83,16 @@ export class Subscriber {
   }
 
   /**
-   * Listens to a channel. Resolves when the server has confirmed the subscription.
-   * @param onLost called once if messages may have been missed, after which the subscription is closed
+   * Listens to a channel. Resolves when the server has confirmed the subscription. `onLost` is called once if messages
+   * may have been missed, after which the subscription is closed.
    */
-  async listen(
-    channel: string,
-    onMessage: (message: string) => void,
-    onLost: () => void = () => {},
-  ): Promise<Unsubscribe> {
+  async listen(channel: string, { owner, onMessage, onLost }: Listener): Promise<Unsubscribe> {
     const name = await this.#source.nameOf(channel);
     const connection = this.#connectionFor(name);
     return new Promise((resolve, reject) => {
       const refuse = (cause: unknown) =>
         reject(cause instanceof Error ? cause : new Error('the connection was lost'));
-      const listener: Listener = { onMessage, onLost: refuse };
+      const listener: Listener = { owner, onMessage, onLost: refuse };
       const shared = join(connection, name, listener);
       const stop = () => {
         const { listeners } = shared;
@@ -91,13 +106,18 @@ export class Subscriber {
     });
   }
 
-  /** Closes every connection; its listeners are not notified. */
-  readonly close = (): void => {
-    for (const { channels, lose } of [...this.#connections.values()]) {
-      for (const { listeners } of channels.values()) listeners.clear();
-      lose();
+  /** Removes an owner's listeners without notifying them, and closes the connections that nobody else uses. */
+  close(owner: object): void {
+    for (const connection of [...this.#connections.values()]) {
+      for (const [name, channel] of [...connection.channels]) {
+        const { listeners } = channel;
+        for (const listener of listeners) if (listener.owner === owner) listeners.delete(listener);
+        if (listeners.size === 0) leave(connection, name, channel);
+      }
+      // A connection whose only subscription was refused has no channel to leave.
+      if (connection.channels.size === 0) connection.lose();
     }
-  };
+  }
 
   #connectionFor(name: string): Connection {
     const server = this.#source.serverOf(name);

@@ -62,12 +62,33 @@ export function toInstance(client: LockClient, name: string): Instance {
  * @throws TypeError if a client isn't supported
  */
 export function toInstances(clients: readonly LockClient[]): readonly Instance[] {
-  const instances = clients.map((client, index) => toInstance(client, `instance-${index + 1}`));
+  const instances = clients.map((client, index) => {
+    const instance = toInstance(client, `instance-${index + 1}`);
+    return isMock(client) ? { name: instance.name, evaluate: refusingMock() } : instance;
+  });
   return instances.map((instance, index) => {
     const isAlone = instances.every((other) => other === instance || other.name !== instance.name);
     const group = isAlone ? undefined : sentinelGroupOf(clients[index] as object);
     return group === undefined ? instance : { ...instance, name: group };
   });
+}
+
+const MOCK_ADVICE =
+  "ioredis-mock can't run the Lua scripts of the locks. Replace it with tidelock/ioredis, for example with " +
+  "jest.mock('ioredis', () => require('tidelock/ioredis'))";
+
+function isMock(client: object): boolean {
+  return 'shaScripts' in client && 'customCommands' in client;
+}
+
+/** Fails every request. It also warns, because a test may time out before its lock call rejects. */
+function refusingMock(): Instance['evaluate'] {
+  let hasWarned = false;
+  return () => {
+    if (!hasWarned) process.emitWarning(MOCK_ADVICE, { type: 'TidelockWarning', code: 'TIDELOCK_MOCK' });
+    hasWarned = true;
+    throw new Error(MOCK_ADVICE);
+  };
 }
 
 function watched(client: object, instance: Instance): Instance {
@@ -77,6 +98,7 @@ function watched(client: object, instance: Instance): Instance {
   if (instance.close !== undefined) watch.ends.add(instance.close);
   return {
     ...instance,
+    lastSeen: watch.lastSeen,
     connectionError: () => watch.error,
     onReconnect: (listener) => watch.reconnects.add(listener),
   };

@@ -194,12 +194,12 @@ export class Acquisition {
   /** Runs one round, and resolves when it is won or lost. */
   async #round(): Promise<RoundRunner> {
     const { context, nextValue } = this.#services;
-    const { ttlMs, minValidityMs, label, waitMs } = this.#terms;
+    const { ttlMs, minValidityMs, label, isPatient } = this.#terms;
     const { lockKind, resources } = this.#given;
     this.#cancellation.throwIfCancelled();
     this.#waiter.rearm();
     const ask = lockKind.ask(nextValue(label));
-    const patienceMs = patienceOf(context.settings, waitMs === 0 ? undefined : this.#leftMs());
+    const patienceMs = patienceOf(context.settings, isPatient ? undefined : this.#leftMs());
     const terms = {
       ...ask,
       ttlMs,

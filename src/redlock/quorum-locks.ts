@@ -20,7 +20,8 @@
 import type { Instance } from '../client/instance.ts';
 import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
-import { type Coverage, Scopes } from './hold/reentrant.ts';
+import { ReentrantLocks } from './hold/reentrant.ts';
+import { scopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
 import type { ResourceKeys } from './instance/key.ts';
 import { acquireRequest, type Claim, releaseRequest } from './instance/request.ts';
@@ -35,7 +36,7 @@ import { RoundRunner } from './quorum/round-runner.ts';
 import { LockUnavailable } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
-import { isAwaitedByCallback, keepAlive, type LockCallback, runWhileHeld } from './using.ts';
+import { keepAlive, type LockCallback, runWhileHeld, scoped } from './using.ts';
 import { LocalQueue } from './wait/local-queue.ts';
 import { inboxOf, parseHandOver } from './wait/queue-place.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
@@ -48,12 +49,20 @@ const CLOSE_TIMEOUT_MS = 10_000;
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
 
+/** A call of `using` that has its lock, and hasn't released it yet. */
+interface Running {
+  readonly held: HeldLock;
+  readonly finished: Promise<void>;
+  /** Resolves when the call has finished, or its callback has called `close` and so may be waiting for the others. */
+  readonly idle: Promise<void>;
+  markIdle(): void;
+}
+
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
   readonly #held = new Set<HeldLock>();
-  /** The calls of `using` that have their lock, and have not released it yet. */
-  readonly #running = new Set<Promise<unknown>>();
+  readonly #running = new Set<Running>();
   readonly #owner: HeldLockOwner = {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
@@ -70,8 +79,10 @@ export class QuorumLocks {
       terms.turn.leave();
     },
   };
-  #scopes: Scopes | undefined;
+  #reentrant: ReentrantLocks | undefined;
   #closing: Promise<void> | undefined;
+  /** Resolves when the locks without a callback that `close` waits for have ended. */
+  #othersEnded: Promise<unknown> | undefined;
   #claims = 0;
 
   /** @param without safety measures to turn off, which only this package's tests do */
@@ -123,13 +134,18 @@ export class QuorumLocks {
     return new Promise((resolve) => this.#acquire(parseRequest(this.context, resources, options), resolve));
   }
 
+  /** Like `acquire`, for arguments that have been validated. */
+  request(request: LockRequest): Promise<Lock> {
+    return new Promise((resolve) => this.#acquire(request, resolve));
+  }
+
   /** Makes one attempt. Resolves to undefined if someone else holds the lock. @throws LockUnavailable for an outage */
   async tryAcquire(
     resources: string | readonly string[],
     options: LockOptions = {},
   ): Promise<Lock | undefined> {
     const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry: true };
-    return new Promise<Lock>((resolve) => this.#acquire(request, resolve)).catch(ignoreContention);
+    return this.request(request).catch(ignoreContention);
   }
 
   /** Runs a callback under a lock, which is extended for as long as the callback takes. */
@@ -138,7 +154,7 @@ export class QuorumLocks {
     options: LockOptions,
     callback: LockCallback<T>,
   ): Promise<T> {
-    return this.#use(await this.acquire(resources, options), options, callback);
+    return this.#use(await this.acquire(resources, options), options, scoped(callback));
   }
 
   /** Like `using`, but skips the callback if someone else holds the lock. */
@@ -150,17 +166,13 @@ export class QuorumLocks {
     const lock = await this.tryAcquire(resources, options);
     return lock === undefined
       ? { ran: false }
-      : { ran: true, value: await this.#use(lock, options, callback) };
+      : { ran: true, value: await this.#use(lock, options, scoped(callback)) };
   }
 
   /** Like `using`, for a caller to which a taken lock is normal, so that telemetry doesn't report it as a refusal. */
-  async campaign<T>(name: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+  async campaign<T>(name: string, options: LockOptions, term: (lock: Lock) => Promise<T>): Promise<T> {
     const request = { ...parseRequest(this.context, name, options), isTry: true, isCampaign: true };
-    return this.#use(
-      await new Promise<Lock>((resolve) => this.#acquire(request, resolve)),
-      options,
-      callback,
-    );
+    return this.#use(await this.request(request), options, term);
   }
 
   /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
@@ -174,7 +186,7 @@ export class QuorumLocks {
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
-    return this.#use(await this.adopt(text, options), {}, callback);
+    return this.#use(await this.adopt(text, options), {}, scoped(callback));
   }
 
   /**
@@ -184,8 +196,13 @@ export class QuorumLocks {
    */
   async close(timeoutMs = CLOSE_TIMEOUT_MS, waitsForLocks = false): Promise<void> {
     this.#closing ??= this.#shutDown(timeoutMs, waitsForLocks);
-    if (this.#running.size > 0 && (await isAwaitedByCallback())) return;
-    await this.#closing;
+    const enclosing = scopes.enclosing();
+    const running = [...this.#running];
+    const own = running.filter(({ held }) => enclosing.includes(held));
+    if (own.length === 0) return this.#closing;
+    // The shutdown waits for the caller's own callbacks, so only wait for the rest.
+    for (const call of own) call.markIdle();
+    await Promise.race([this.#closing, Promise.all([...running.map(({ idle }) => idle), this.#othersEnded])]);
   }
 
   /**
@@ -232,7 +249,7 @@ export class QuorumLocks {
   }
 
   #firstRound({ resources, keys, terms }: LockRequest): RoundRunner {
-    const { ttlMs, minValidityMs, signal, label, waitMs } = terms;
+    const { ttlMs, minValidityMs, signal, label, waitMs, isPatient } = terms;
     const { hints, cancellations, firstAsked, settings } = this.context;
     const claim: Claim = { resources: keys, value: this.#services.nextValue(label) };
     return new RoundRunner(this.context, {
@@ -243,7 +260,7 @@ export class QuorumLocks {
       givesBack: true,
       cancellation: signal === undefined ? undefined : cancellations.of(signal),
       asked: firstAsked.of((keys[0] as ResourceKeys).lock),
-      patienceMs: patienceOf(settings, waitMs),
+      patienceMs: patienceOf(settings, isPatient ? undefined : waitMs),
     });
   }
 
@@ -313,7 +330,7 @@ export class QuorumLocks {
    */
   #reenter({ resources, terms }: LockRequest): Promise<Lock> | undefined {
     const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = terms;
-    const held = reentrant ? this.#scopes?.find({ resources, permits, isShared }) : undefined;
+    const held = reentrant ? this.#reentrant?.find({ resources, permits, isShared }) : undefined;
     if (held === undefined) return undefined;
     const lock = new Lock(held, { isNested: true });
     if (!held.lessThan(ttlMs)) return Promise.resolve(lock);
@@ -321,32 +338,32 @@ export class QuorumLocks {
   }
 
   /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
-  #use<T>(lock: Lock, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+  async #use<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
     const { world } = this.context.settings;
-    const run = async () => {
-      const stop = keepAlive(lock.held, world);
-      try {
-        return await runWhileHeld(lock, world, callback);
-      } finally {
-        stop();
-        await lock.release();
-        this.#running.delete(finished);
-        finish();
-      }
-    };
-    // Register the call before the callback starts, because the callback may call `close`.
-    let finish = () => {};
+    const { held, resources } = lock;
+    if (options.reentrant === true && !lock.isNested) {
+      this.#reentrant ??= new ReentrantLocks();
+      this.#reentrant.add(held, {
+        resources,
+        permits: options.permits ?? 0,
+        isShared: options.shared ?? false,
+      });
+    }
+    let [finish, markIdle] = [() => {}, () => {}];
     const finished = new Promise<void>((resolve) => (finish = resolve));
-    this.#running.add(finished);
-    if (options.reentrant !== true || lock.isNested) return run();
-    // This is the outermost reentrant call. Run the callback in a scope through which nested calls can find the lock.
-    const coverage: Coverage = {
-      resources: lock.resources,
-      permits: options.permits ?? 0,
-      isShared: options.shared ?? false,
-    };
-    this.#scopes ??= new Scopes();
-    return this.#scopes.run(lock.held, coverage, run);
+    const idle = new Promise<void>((resolve) => (markIdle = resolve));
+    const call = { held, finished, idle, markIdle };
+    this.#running.add(call);
+    const stop = keepAlive(held, world);
+    try {
+      return await runWhileHeld(lock, world, callback);
+    } finally {
+      stop();
+      await lock.release();
+      this.#running.delete(call);
+      finish();
+      markIdle();
+    }
   }
 
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
@@ -368,13 +385,15 @@ export class QuorumLocks {
     cancellations.close();
     sharedTimer.cancelAll();
     this.#services.recovery.close();
-    const ends = waitsForLocks
-      ? [...this.#held].map((held) => new Promise<void>((end) => held.onEnd(end)))
-      : [];
-    if (this.#running.size + ends.length > 0) {
-      const held = [...this.#held];
+    const held = [...this.#held];
+    const running = [...this.#running];
+    const withCallback = new Set(running.map((call) => call.held));
+    const others = waitsForLocks ? held.filter((each) => !withCallback.has(each)) : [];
+    if (running.length + others.length > 0) {
+      this.#othersEnded = Promise.all(others.map((each) => new Promise<void>((end) => each.onEnd(end))));
       for (const each of held) each.interrupt('is about to be released: close() was called');
-      await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all([...this.#running, ...ends])));
+      const done = Promise.all([...running.map(({ finished }) => finished), this.#othersEnded]);
+      await sleep(settings.world, timeoutMs, undefined, wakerOf(done));
       // The last of them may still be on its way to the servers.
       await Promise.all(held.map((each) => (each.isHeld ? undefined : each.release())));
     }

@@ -1,7 +1,8 @@
-/** Runs a callback while its lock is renewed, and detects calls that come from inside such a callback. */
+/** Runs a callback while its lock is renewed. */
 import { isError } from '../base/error.ts';
 import type { Timer, World } from '../base/world.ts';
 import type { HeldLock } from './hold/held-lock.ts';
+import { scopes } from './hold/scope.ts';
 import type { Lock } from './lock.ts';
 import { LockLost } from './round/error.ts';
 
@@ -15,8 +16,6 @@ const SHORTEST_DELAY_MS = 5;
 const LOSS_GRACE_MS = 1_000;
 /** How many levels of `error.cause` are followed to find the end of the chain. */
 const MAX_CAUSES = 16;
-/** How many async frames `isAwaitedByCallback` looks at. */
-const MAX_FRAMES = 200;
 
 /** Renews a lock until it is lost or the returned function is called. */
 export function keepAlive(held: HeldLock, world: World): () => void {
@@ -49,7 +48,11 @@ export function keepAlive(held: HeldLock, world: World): () => void {
  * @throws LockLost if the lock was lost before the callback finished; if the callback throws, its own error, with the
  * loss as the cause
  */
-export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCallback<T>): Promise<T> {
+export async function runWhileHeld<T>(
+  lock: Lock,
+  world: World,
+  callback: (lock: Lock) => Promise<T>,
+): Promise<T> {
   const { held, signal } = lock;
   let timer: Timer | undefined;
   let isGivenUp = false;
@@ -63,7 +66,7 @@ export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCa
       if (!held.isTransferred) timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
     });
   });
-  const running = runCallback(lock, callback);
+  const running = callback(lock);
   running.catch((error: unknown) => {
     if (isGivenUp && held.loss !== undefined) held.loss.cause ??= error;
     else if (signal.aborted && !held.isTransferred) addCause(error, signal.reason);
@@ -78,32 +81,9 @@ export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCa
   }
 }
 
-/**
- * Wraps the call of a user's callback in a frame with a known name, which `isAwaitedByCallback` looks for in the stack
- * trace. It is a method, because minifiers preserve method names.
- */
-const marked = {
-  async tidelockCallback<T>(lock: Lock, callback: LockCallback<T>): Promise<T> {
-    return await callback(lock);
-  },
-};
-
-/** Calls a user's callback in a way that `isAwaitedByCallback` recognises. */
-export const runCallback = marked.tidelockCallback;
-
-/**
- * Whether a lock's callback is awaiting the current function, which must then not wait for that callback, or both would
- * deadlock. It checks V8's async stack trace. AsyncLocalStorage could tell too, but before Node 24 it slows down every
- * promise in the process. Without an async stack trace the result is false, so callers also need a timeout.
- */
-export async function isAwaitedByCallback(): Promise<boolean> {
-  // Yield once, because the async stack trace only shows the awaiting functions after they have been suspended.
-  await undefined;
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = MAX_FRAMES;
-  const { stack = '' } = new Error();
-  Error.stackTraceLimit = limit;
-  return stack.includes(marked.tidelockCallback.name);
+/** Wraps a user's callback, so that calls from inside it can be recognised (see hold/scope.ts). */
+export function scoped<T>(callback: LockCallback<T>): (lock: Lock) => Promise<T> {
+  return (lock) => scopes.run(lock.held, () => callback(lock));
 }
 
 /**

@@ -2,16 +2,16 @@
 import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { type DuplicableClient, plainSource } from '../../src/client/ioredis-subscription.ts';
-import { Subscriber } from '../../src/client/subscriber.ts';
+import { subscribing } from '../../src/client/subscriber.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import { handlesLeftBy } from '../support/open-handles.ts';
 
 it('leaves no timer that keeps the process running when its server is gone', async () => {
   const server = await new Engine().listen({ port: 0 });
   const client = new Redis(server.port as number, '127.0.0.1', { retryStrategy: () => null });
-  const subscriber = new Subscriber(plainSource(client as DuplicableClient));
+  const subscriber = subscribing(client, plainSource(client as DuplicableClient));
   const loseServer = () =>
-    new Promise<void>((lost) => void subscriber.listen('news', () => {}, lost).then(() => server.close()));
+    new Promise<void>((lost) => void subscriber.subscribe('news', () => {}, lost).then(() => server.close()));
   expect(await handlesLeftBy(loseServer)).toEqual([]);
   subscriber.close();
 });

@@ -4,9 +4,9 @@ import {
   type ConnectionOwner,
   namesAt,
   type SubscribedConnection,
-  Subscriber,
   type SubscriptionSource,
   shardedOr,
+  subscribing,
 } from '../../src/client/subscriber.ts';
 
 /** A server that does what it is told, and notes it. */
@@ -36,9 +36,9 @@ class FakeSource implements SubscriptionSource {
 
 function subscriberOf(source: FakeSource) {
   const heard: string[] = [];
-  const subscriber = new Subscriber(source);
+  const subscriber = subscribing(source, source);
   const listen = (channel: string, who = channel) =>
-    subscriber.listen(
+    subscriber.subscribe(
       channel,
       (message) => heard.push(`${who} ${message}`),
       () => heard.push(`${who} lost`),
@@ -49,6 +49,18 @@ function subscriberOf(source: FakeSource) {
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('a subscriber', () => {
+  it('shares its connection with others on the same client, until the last has closed', async () => {
+    const source = new FakeSource();
+    const [first, second] = [subscriberOf(source), subscriberOf(source)];
+    await Promise.all([first.listen('a1'), second.listen('a1'), first.listen('a2')]);
+    first.subscriber.close();
+    await settled();
+    source.owners[0]?.onMessage('a1', 'hello');
+    expect([first.heard, second.heard]).toEqual([[], ['a1 hello']]);
+    second.subscriber.close();
+    expect(source.log).toEqual(['open a', 'subscribe a1', 'subscribe a2', 'unsubscribe a2', 'close a']);
+  });
+
   it('has one connection for each server, and one subscription for each channel', async () => {
     const source = new FakeSource();
     const { heard, listen } = subscriberOf(source);

@@ -5,7 +5,7 @@
  * It is long because extensions, transfers and the release all race with the deadline, so one class has to manage them
  * all.
  */
-import type { Timer } from '../../base/world.ts';
+import type { Timer, World } from '../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
 import { minValidityOf, patienceOf, SHORTEST_TTL_MS, signalOf, ttlOf } from '../quorum/option.ts';
@@ -161,6 +161,15 @@ export class HeldLock implements Timed {
     return this.#context.settings.world.nowMs();
   }
 
+  get world(): World {
+    return this.#context.settings.world;
+  }
+
+  /** Whether `release` or `transfer` has been called. */
+  get isReleased(): boolean {
+    return this.#releasing !== undefined;
+  }
+
   get slot(): number | undefined {
     return this.claim.slot;
   }
@@ -234,11 +243,19 @@ export class HeldLock implements Timed {
     this.#end('lost', verdicts);
   }
 
-  /** Extends the lock. The round is retried if an instance needed for the quorum didn't have the lock yet. */
+  /** Extends the lock, and resolves to its remaining time. */
   async extend(options: ExtendOptions): Promise<number> {
     this.ensureValid();
+    return this.extendTo(ttlOf(this.#context.settings, options.ttlMs ?? this.#lease.ttlMs), options);
+  }
+
+  /**
+   * Like `extend`, for a TTL that has been validated. The round is retried if an instance needed for the quorum didn't
+   * have the lock yet.
+   */
+  async extendTo(wantedMs: number, options: Omit<ExtendOptions, 'ttlMs'> = {}): Promise<number> {
+    this.ensureValid();
     const { settings, renewals } = this.#context;
-    const wantedMs = ttlOf(settings, options.ttlMs ?? this.#lease.ttlMs);
     const minValidityMs = minValidityOf(settings, wantedMs, options.minValidityMs);
     if (!this.mayExtend) return this.remainingMs;
     const heldMs = elapsedMs(this.won.lease.since, momentOf(settings.world));

@@ -1,10 +1,9 @@
 /**
- * Tracks which reentrant locks the running code holds, using AsyncLocalStorage so that it works across `await`. `using`
- * with `reentrant: true` opens a scope. If its callback asks for the same lock again, it re-enters the held lock with
- * the same token, instead of waiting for itself.
+ * Tracks the locks that were acquired with `reentrant: true`. If the callback of such a lock asks for the same lock
+ * again, it re-enters the held lock with the same token, instead of waiting for itself.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { HeldLock } from './held-lock.ts';
+import { scopes } from './scope.ts';
 
 /** The resources that a lock covers, and its kind. */
 export interface Coverage {
@@ -14,24 +13,22 @@ export interface Coverage {
   readonly isShared: boolean;
 }
 
-interface Scope {
-  readonly heldLock: HeldLock;
-  readonly coverage: Coverage;
-  readonly outer: Scope | undefined;
-}
+export class ReentrantLocks {
+  readonly #coverage = new WeakMap<HeldLock, Coverage>();
 
-export class Scopes {
-  readonly #storage = new AsyncLocalStorage<Scope>();
+  add(held: HeldLock, coverage: Coverage): void {
+    this.#coverage.set(held, coverage);
+  }
 
   /**
-   * Finds the lock of an enclosing scope that covers the request.
-   * @throws RangeError if a scope covers only part of the request, or holds a read lock where a write lock is
+   * Finds the lock of an enclosing callback that covers the request.
+   * @throws RangeError if such a lock covers only part of the request, or is a read lock where a write lock is
    * requested, because the caller would wait for itself
    */
   find(wanted: Coverage): HeldLock | undefined {
-    for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer) {
-      const { coverage, heldLock } = scope;
-      if (coverage.permits !== wanted.permits || !heldLock.isHeld) continue;
+    for (const held of scopes.enclosing()) {
+      const coverage = this.#coverage.get(held);
+      if (coverage?.permits !== wanted.permits || !held.isHeld) continue;
       const covered = wanted.resources.filter((resource) => coverage.resources.includes(resource));
       if (covered.length === 0) continue;
       if (covered.length < wanted.resources.length) throw new RangeError(partly(covered, wanted));
@@ -39,14 +36,9 @@ export class Scopes {
         throw new RangeError(
           `cannot upgrade the read lock on ${covered.join(', ')} to a write lock, because the call would wait for itself: acquire the write lock in the outer call`,
         );
-      return heldLock;
+      return held;
     }
     return undefined;
-  }
-
-  /** Runs a callback in a new scope that holds this lock. */
-  run<T>(heldLock: HeldLock, coverage: Coverage, routine: () => Promise<T>): Promise<T> {
-    return this.#storage.run({ heldLock, coverage, outer: this.#storage.getStore() }, routine);
   }
 }
 

@@ -61,6 +61,7 @@ export function witnessKey(record: string): string {
  */
 export class SlotRecords {
   readonly #prefix: string;
+  readonly #keyPrefix: string;
   /**
    * For each hash slot, the number that is used as its hash tag. The array stores that number plus one, so that 0 can
    * mean that no number has been found for the slot yet.
@@ -68,27 +69,36 @@ export class SlotRecords {
   readonly #tags = new Int32Array(SLOT_COUNT);
   #nextTag = 0;
 
-  constructor(prefix: string) {
+  /** @param keyPrefix the prefix that the client adds to every key */
+  constructor(prefix: string, keyPrefix = '') {
     this.#prefix = prefix;
+    this.#keyPrefix = keyPrefix;
+  }
+
+  slotOf(key: string): number {
+    return slotOf(this.#keyPrefix + key);
   }
 
   /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */
   beside(key: string): string {
-    return this.#of(slotOf(key));
+    return this.#of(this.slotOf(key));
   }
 
   *all(slots: Iterable<number> = this.#tags.keys()): Iterable<string> {
     for (const slot of slots) yield this.#of(slot);
   }
 
-  /**
-   * Returns the key of the restart-tracking record for a hash slot. The key's hash tag is a number, found by trying 0,
-   * 1, 2 and so on until one hashes to the slot. The search always ends, because the numbers below 110,000 cover every
-   * slot.
-   */
   #of(slot: number): string {
+    return recordKey(this.#prefix, this.tagOf(slot));
+  }
+
+  /**
+   * Returns a hash tag for a slot. It is a number, found by trying 0, 1, 2 and so on until one hashes to the slot. The
+   * search always ends, because the numbers below 110,000 cover every slot.
+   */
+  tagOf(slot: number): string {
     while (this.#tags[slot] === 0) this.#tags[slotOf(String(this.#nextTag++))] ||= this.#nextTag;
-    return recordKey(this.#prefix, String((this.#tags[slot] ?? 0) - 1));
+    return String((this.#tags[slot] ?? 0) - 1);
   }
 }
 

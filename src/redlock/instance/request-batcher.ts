@@ -5,7 +5,6 @@
  */
 import { isError } from '../../base/error.ts';
 import type { World } from '../../base/world.ts';
-import { slotOf } from '../../client/hash-slot.ts';
 import type { Instance, Unsubscribe } from '../../client/instance.ts';
 import { answersOf } from './answer.ts';
 import { Backlog, type Share } from './backlog.ts';
@@ -34,6 +33,8 @@ export interface BatcherOptions {
   readonly scripts: Scripts;
   /** See `Safeguards.slots`. */
   readonly slots?: readonly number[] | undefined;
+  /** See `Safeguards.keyPrefix`. */
+  readonly keyPrefix?: string | undefined;
   readonly heads: HeadsBySign;
   readonly policy: RestartPolicy;
   /** Called after the client has reconnected. */
@@ -144,7 +145,8 @@ export class RequestBatcher {
     this.#endOfTick = options.endOfTick ?? new EndOfTick();
     this.#endOfTurn = options.endOfTurn ?? new EndOfTick((callback) => options.world.defer(callback));
     this.#joiner = options.joiner ?? new Joiner();
-    this.#slotRecords = instance.isCluster === true ? new SlotRecords(options.prefix) : undefined;
+    this.#slotRecords =
+      instance.isCluster === true ? new SlotRecords(options.prefix, options.keyPrefix) : undefined;
     instance.onReconnect?.(this.#onReconnect);
   }
 
@@ -233,7 +235,7 @@ export class RequestBatcher {
   }
 
   #sendGroups(batch: readonly Queued[]): void {
-    for (const group of groupsOf(batch, this.#slotRecords !== undefined)) {
+    for (const group of groupsOf(batch, this.#slotRecords)) {
       const size =
         this.#heads[(group[0] as Queued).request.script].isUnbatched === true ? 1 : MAX_REQUESTS_IN_CALL;
       for (let from = 0; from < group.length; from += size) this.#call(group.slice(from, from + size));
@@ -309,7 +311,7 @@ export class RequestBatcher {
    * on, requests are grouped by hash slot, and each slot has its own key for the restart record.
    */
   #resendBySlot({ batch, share }: Flight): void {
-    this.#slotRecords ??= new SlotRecords(this.#options.prefix);
+    this.#slotRecords ??= new SlotRecords(this.#options.prefix, this.#options.keyPrefix);
     this.#isDirect = false;
     this.#backlog.remove(share, true);
     this.#sendGroups(batch);
@@ -344,14 +346,14 @@ export class RequestBatcher {
 }
 
 /**
- * Groups requests by script. If `bySlot` is set, because one script call can only use keys of one hash slot, they are
+ * Groups requests by script. If `slots` is set, because one script call can only use keys of one hash slot, they are
  * also grouped by slot. The groups are in the order of their first requests.
  */
-function groupsOf(batch: readonly Queued[], bySlot: boolean): Iterable<readonly Queued[]> {
+function groupsOf(batch: readonly Queued[], slots: SlotRecords | undefined): Iterable<readonly Queued[]> {
   const groups = new Map<string, Queued[]>();
   for (const queued of batch) {
     const { script, keys } = queued.request;
-    const name = bySlot ? `${script} ${slotOf(keys[0] ?? '')}` : script;
+    const name = slots === undefined ? script : `${script} ${slots.slotOf(keys[0] ?? '')}`;
     const group = groups.get(name);
     if (group === undefined) groups.set(name, [queued]);
     else group.push(queued);

@@ -189,6 +189,7 @@ export class RestartCheck {
   #note(record: string, { id, since, needsFacts, term, graceLeftMs }: CheckResult, reconnects: number): void {
     if (needsFacts && this.#seen.has(record)) return;
     this.#seen.set(record, { id, since, reconnects, isComplete: !needsFacts });
+    if (!needsFacts && id !== '') this.#instance.lastSeen?.set(record, { id, since });
     if (!needsFacts && this.#tools.allRecords() !== undefined) this.#suspicions.note(term, graceLeftMs > 0);
   }
 
@@ -225,6 +226,7 @@ export class RestartCheck {
   ): Promise<CheckResult | Error> {
     const { script, policy, signal, world } = this.#tools;
     const seen = this.#seen.get(record);
+    const last = seen?.isComplete === true ? seen : (this.#instance.lastSeen?.get(record) ?? seen);
     const flags = [
       policy.isAlone && 'is_alone',
       policy.mode === 'disk' && 'trusts_disk',
@@ -238,9 +240,9 @@ export class RestartCheck {
       String(policy.graceMs),
       String(policy.overlapMs),
       flags.filter(Boolean).join(' '),
-      seen?.id || (seen !== undefined && seen.reconnects < this.#reconnects ? '?' : ''),
+      last?.id || (seen !== undefined && seen.reconnects < this.#reconnects ? '?' : ''),
       ...(facts ?? NO_FACTS),
-      seen?.since ?? '',
+      last?.since ?? '',
       this.#suspicions.format(),
       String(Math.ceil(world.monotonicMs() - (this.#usedAtMs ?? world.monotonicMs()))),
     ];
@@ -265,12 +267,13 @@ export class RestartCheck {
     if (records === undefined || nowMs - this.#sweptAtMs < MIN_SWEEP_INTERVAL_MS) return;
     this.#sweptAtMs = nowMs;
     const work = async () => {
-      for (
-        let next = records.next();
-        next.done !== true && !this.#tools.signal.aborted;
-        next = records.next()
-      )
-        if (isError(await this.#send(next.value, NO_FACTS))) return;
+      for (let isFirst = true; ; isFirst = false) {
+        const next = records.next();
+        if (next.done === true) return;
+        // An engine in this process replies at once, so the sweep would block the event loop for seconds.
+        if (!isFirst) await new Promise<void>((resolve) => this.#tools.world.defer(resolve));
+        if (this.#tools.signal.aborted || isError(await this.#send(next.value, NO_FACTS))) return;
+      }
     };
     await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
   }

@@ -13,6 +13,7 @@ import look from '../lua/look.lua';
 import peek from '../lua/peek.lua';
 import queue from '../lua/queue.lua';
 import raise from '../lua/raise.lua';
+import rebuilt from '../lua/rebuilt.lua';
 import release from '../lua/release-v2.lua';
 import schedule from '../lua/schedule.lua';
 import share from '../lua/share-v2.lua';
@@ -33,6 +34,7 @@ const SOURCES = {
   peek,
   queue,
   raise,
+  rebuilt,
   release,
   schedule,
   share,

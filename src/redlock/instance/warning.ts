@@ -24,6 +24,16 @@ export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   );
 }
 
+/** Warns that the packages that the drop-in replaces keep the locks of this client in different databases. */
+export function warnOfDatabase(db: number): void {
+  warnOnce(
+    'TIDELOCK_DATABASE',
+    `Your Redis client uses database ${db}, so tidelock/node-redlock stores its locks there, as redlock does. ` +
+      '@sesamecare-oss/redlock stores them in database 0, and would not see them. If you are replacing that package, ' +
+      `add db: 0 to the settings. Otherwise add db: ${db} to silence this warning.`,
+  );
+}
+
 function warnOnce(code: string, message: string): void {
   if (printed.has(message)) return;
   printed.add(message);

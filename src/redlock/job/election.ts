@@ -1,10 +1,11 @@
 /** Leader election: a loop around `using` that campaigns again after every term. */
+import { scopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
 import type { LockOptions } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { LockLost, LockUnavailable } from '../round/error.ts';
-import { isAwaitedByCallback, type LockCallback, runCallback } from '../using.ts';
+import { type LockCallback, scoped } from '../using.ts';
 import { sleep, wakerOf } from '../wait/sleep.ts';
 import { inspect, type LockHolder } from './inspect.ts';
 
@@ -83,7 +84,8 @@ export class Election {
 
   /**
    * Leaves the election. If this process is the leader, its signal aborts, and it keeps the lock until the callback has
-   * stopped, for at most 10 seconds. Resolves once the lock is released.
+   * stopped, for at most 10 seconds. Resolves once the lock is released, or immediately if you call it from the leader's own
+   * callback.
    *
    * @example
    * ```ts
@@ -94,7 +96,7 @@ export class Election {
     const lock = this.#lock;
     this.#resigning.abort();
     lock?.held.interrupt('is about to be released: resign() was called');
-    if (lock !== undefined && (await isAwaitedByCallback())) return;
+    if (lock !== undefined && scopes.enclosing().includes(lock.held)) return;
     await sleep(this.#locks.context.settings.world, RESIGN_TIMEOUT_MS, undefined, wakerOf(this.#done));
     await lock?.release();
   }
@@ -142,7 +144,7 @@ export class Election {
     if (this.#resigning.signal.aborted) return undefined;
     this.#lock = lock;
     try {
-      await runCallback(lock, callback);
+      await scoped(callback)(lock);
       if (!signal.aborted)
         await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
       return undefined;

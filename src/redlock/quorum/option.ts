@@ -241,6 +241,8 @@ export interface Terms {
   readonly ttlMs: number;
   readonly minValidityMs: number;
   readonly waitMs: number;
+  /** Whether a slow reply is waited for even after `waitMs`, as it is for `tryAcquire`. */
+  readonly isPatient: boolean;
   readonly retry: Backoff | RetryDelay;
   readonly signal: AbortSignal | undefined;
   readonly isShared: boolean;
@@ -334,6 +336,7 @@ export function termsOf(settings: Settings, options: LockOptions): Terms {
     ttlMs,
     minValidityMs: minValidityOf(settings, ttlMs, options.minValidityMs),
     waitMs: waitMs === settings.waitMs ? waitMs : waitOf(waitMs),
+    isPatient: waitMs === 0,
     retry: options.retry === undefined ? settings.retry : retryOf(options.retry),
     signal: options.signal === undefined ? undefined : signalOf(options.signal),
     isShared: kind.isShared,

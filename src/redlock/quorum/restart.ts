@@ -50,6 +50,7 @@ export function headsOf(settings: Settings, policy: RestartPolicy, publish: stri
       inspect: recovery,
       admit: recovery,
       schedule: { args: [], onDiskWithinMs, isUnbatched: true },
+      rebuilt: { args: [], isUnbatched: true },
       want: { args: [] },
       look: { args: [] },
       queue: { args: [publish] },

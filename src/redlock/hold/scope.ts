@@ -1,0 +1,46 @@
+/**
+ * Tracks which lock callbacks the running code is inside of, across `await`. A reentrant call finds its lock that way,
+ * and `close` and `resign` find the callbacks that they must not wait for.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { HeldLock } from './held-lock.ts';
+
+/** One running callback, and the callbacks around it. */
+interface Scope {
+  readonly held: HeldLock;
+  readonly outer: Scope | undefined;
+  /** Timers and sockets that a callback creates inherit its scope, and can outlive it. */
+  isOpen: boolean;
+}
+
+class Scopes {
+  readonly #storage = new AsyncLocalStorage<Scope>();
+  #open = 0;
+
+  /** Runs a callback in a new scope for this lock. */
+  async run<T>(held: HeldLock, callback: () => Promise<T> | T): Promise<T> {
+    // Skip closed scopes, or a job that schedules its own next run would build an endless chain.
+    let outer = this.#storage.getStore();
+    while (outer?.isOpen === false) outer = outer.outer;
+    const scope: Scope = { held, outer, isOpen: true };
+    this.#open++;
+    try {
+      return await this.#storage.run(scope, callback);
+    } finally {
+      scope.isOpen = false;
+      // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process.
+      if (--this.#open === 0) this.#storage.disable();
+    }
+  }
+
+  /** The locks whose callbacks the caller is inside of, innermost first. */
+  enclosing(): readonly HeldLock[] {
+    const locks: HeldLock[] = [];
+    for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer)
+      if (scope.isOpen) locks.push(scope.held);
+    return locks;
+  }
+}
+
+/** All Redlock objects share one, because before Node 24 each AsyncLocalStorage adds to the cost of every promise. */
+export const scopes = new Scopes();
