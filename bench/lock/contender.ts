@@ -1,7 +1,7 @@
 /** The lock libraries that are measured, each behind one function: take a lock, get what lets go of it. */
 import { Redlock as Sesamecare } from '@sesamecare-oss/redlock';
 import type { Redis, RedisOptions } from 'ioredis';
-import { RedlockMutex } from 'redis-semaphore';
+import { Mutex, RedlockMutex } from 'redis-semaphore';
 import Redlock5 from 'redlock';
 import { createRedlock, IoredisAdapter } from 'redlock-universal';
 import Redlock4 from 'redlock4';
@@ -9,6 +9,8 @@ import Redlock4 from 'redlock4';
 /** As it is shipped: what runs the benchmarks would name every closure anew, which the peers are spared. */
 const built = new URL('../../dist/redlock.js', import.meta.url).href;
 export const { Redlock } = (await import(built)) as typeof import('tidelock/redlock');
+const builtDropIn = new URL('../../dist/node-redlock.js', import.meta.url).href;
+const { Redlock: DropIn } = (await import(builtDropIn)) as typeof import('tidelock/node-redlock');
 
 export type LetGo = () => Promise<unknown>;
 export type Take = (resource: string) => Promise<LetGo>;
@@ -53,27 +55,25 @@ const redlock4: Contender = {
   },
 };
 
-const redlock5: Contender = {
-  name: 'redlock 5.0.0-beta.2',
-  open: (clients, isPatient) => {
-    const locks = new Redlock5(clients, isPatient ? patience : {});
-    return async (resource) => {
-      const lock = await locks.acquire([resource], TTL_MS);
-      return () => lock.release();
-    };
-  },
-};
+/** A library with the API of redlock 5. */
+function likeRedlock5(
+  name: string,
+  Class: new (clients: Redis[], settings: object) => Pick<Redlock5, 'acquire'>,
+): Contender {
+  return {
+    name,
+    open: (clients, isPatient) => {
+      const locks = new Class([...clients], isPatient ? patience : {});
+      return async (resource) => {
+        const lock = await locks.acquire([resource], TTL_MS);
+        return () => lock.release();
+      };
+    },
+  };
+}
 
-const sesamecare: Contender = {
-  name: '@sesamecare-oss/redlock',
-  open: (clients, isPatient) => {
-    const locks = new Sesamecare([...clients], isPatient ? patience : {});
-    return async (resource) => {
-      const lock = await locks.acquire([resource], TTL_MS);
-      return () => lock.release();
-    };
-  },
-};
+const redlock5 = likeRedlock5('redlock 5.0.0-beta.2', Redlock5);
+const sesamecare = likeRedlock5('@sesamecare-oss/redlock', Sesamecare);
 
 const universal: Contender = {
   name: 'redlock-universal',
@@ -93,7 +93,12 @@ const semaphore: Contender = {
   open: (clients, isPatient) => {
     const options = isPatient ? { acquireTimeout: Number.POSITIVE_INFINITY, retryInterval: POLL_MS } : {};
     return async (resource) => {
-      const mutex = new RedlockMutex([...clients], resource, { lockTimeout: TTL_MS, ...options });
+      const terms = { lockTimeout: TTL_MS, ...options };
+      // On one server, its plain mutex is faster.
+      const mutex =
+        clients.length === 1
+          ? new Mutex(clients[0] as Redis, resource, terms)
+          : new RedlockMutex([...clients], resource, terms);
       await mutex.acquire();
       return () => mutex.release();
     };
@@ -107,6 +112,7 @@ function pipelined(contender: Contender): Contender {
 }
 
 export const OURS = tidelock;
+export const DROP_IN = likeRedlock5('tidelock/node-redlock', DropIn);
 export const PEERS: readonly Contender[] = [
   redlock4,
   pipelined(redlock4),
@@ -116,4 +122,4 @@ export const PEERS: readonly Contender[] = [
   universal,
   semaphore,
 ];
-export const ALL: readonly Contender[] = [OURS, ...PEERS];
+export const ALL: readonly Contender[] = [OURS, DROP_IN, ...PEERS];

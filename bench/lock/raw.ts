@@ -11,28 +11,38 @@ const RELEASE =
   "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
 const LINE_END = '\r\n';
 
+/** Returns the commands that acquire and release one lock. */
+export type Commands = (resource: string, value: string) => readonly [acquire: string[], release: string[]];
+
+const bare: Commands = (resource, value) => [
+  ['EVALSHA', sha1(ACQUIRE), '1', resource, value, String(TTL_MS)],
+  ['EVALSHA', sha1(RELEASE), '1', resource, value],
+];
+
 export class RawLocks {
+  readonly #commands: Commands;
   readonly #wires: readonly Wire[];
   readonly #votes: number;
   #claims = 0;
 
-  private constructor(wires: readonly Wire[]) {
+  private constructor(wires: readonly Wire[], commands: Commands) {
+    this.#commands = commands;
     this.#wires = wires;
     this.#votes = Math.floor(wires.length / 2) + 1;
   }
 
-  static async open(ports: readonly number[]): Promise<RawLocks> {
+  static async open(ports: readonly number[], commands = bare): Promise<RawLocks> {
     const wires = await Promise.all(ports.map((port) => Wire.open(port)));
     for (const wire of wires)
       for (const script of [ACQUIRE, RELEASE])
         await new Promise((resolve) => wire.send(words('SCRIPT', 'LOAD', script), resolve));
-    return new RawLocks(wires);
+    return new RawLocks(wires, commands);
   }
 
   async take(resource: string): Promise<LetGo> {
-    const value = `raw-${++this.#claims}`;
-    await this.#ask(words('EVALSHA', sha1(ACQUIRE), '1', resource, value, String(TTL_MS)));
-    return () => this.#ask(words('EVALSHA', sha1(RELEASE), '1', resource, value));
+    const [acquire, release] = this.#commands(resource, `raw-${++this.#claims}`);
+    await this.#ask(words(...acquire));
+    return () => this.#ask(words(...release));
   }
 
   close(): void {

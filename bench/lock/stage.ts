@@ -1,8 +1,8 @@
 /** The stage of a measurement: five redis-servers, and a library with connections of its own to each. */
 import { Redis } from 'ioredis';
 import { type ServerProcess, startRedis } from '../part/server-process.ts';
-import type { Contender, Take } from './contender.ts';
-import { RawLocks } from './raw.ts';
+import { type Contender, Redlock, type Take } from './contender.ts';
+import { type Commands, RawLocks } from './raw.ts';
 
 export interface Player {
   readonly name: string;
@@ -15,6 +15,9 @@ export interface Player {
 
 /** The yardstick's name. */
 export const RAW = 'bare scripts, raw sockets';
+
+/** The cost of tidelock's guarantees in the server, without its client and without batching. */
+export const FLOOR = "tidelock's scripts, raw sockets";
 
 /** Where a server is. */
 type Address = Pick<ServerProcess, 'port'>;
@@ -49,8 +52,11 @@ export async function seat(
   return { name: contender.name, take, clients, commands: () => sent, close };
 }
 
-export async function seatRaw(servers: readonly Address[]): Promise<Player> {
-  const raw = await RawLocks.open(servers.map(({ port }) => port));
+export async function seatRaw(servers: readonly Address[], commands?: Commands): Promise<Player> {
+  const raw = await RawLocks.open(
+    servers.map(({ port }) => port),
+    commands,
+  );
   return {
     name: RAW,
     take: (resource) => raw.take(resource),
@@ -58,4 +64,28 @@ export async function seatRaw(servers: readonly Address[]): Promise<Player> {
     commands: () => 0,
     close: () => raw.close(),
   };
+}
+
+/** Records the two commands of one of tidelock's locks, and repeats them with other names, values and tokens. */
+export async function seatFloor(port: number): Promise<Player> {
+  const client = new Redis(port);
+  const sent: string[][] = [];
+  const locks = new Redlock([
+    ({ sha1, source }, keys, args) => {
+      sent.push(['EVALSHA', sha1, String(keys.length), ...keys, ...args]);
+      return client.eval(source, keys.length, ...keys, ...args);
+    },
+  ]);
+  const sample = await locks.acquire('SAMPLE');
+  await sample.release();
+  client.disconnect();
+  const [acquire = [], release = []] = sent.slice(-2);
+  const [holder = ''] = sample.value.split('@');
+  const tokens = new Map<string, number>();
+  return seatRaw([{ port }], (resource, value) => {
+    const token = (tokens.get(resource) ?? sample.token) + 1;
+    tokens.set(resource, token);
+    const fill = (word: string) => word.replace('SAMPLE', resource).replace(holder, value);
+    return [[...acquire.slice(0, -1).map(fill), String(token)], release.map(fill)];
+  });
 }
