@@ -1,5 +1,5 @@
 /** Every TypeScript sample of the README and the manual compiles as a reader would have it: under `strict`, with the types that are published. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
@@ -16,6 +16,7 @@ const OPTIONS: ts.CompilerOptions = {
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   types: ['node'],
   skipLibCheck: true,
+  experimentalDecorators: true,
   noEmit: true,
 };
 
@@ -25,6 +26,8 @@ function complaintsOf(programs: ReadonlyMap<string, PageProgram & { readonly pag
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
   const { getSourceFile, fileExists, readFile } = host;
   host.fileExists = (name) => programs.has(name) || fileExists(name);
+  const directories = new Set([...programs.keys()].map((name) => dirname(name)));
+  host.directoryExists = (name) => directories.has(name) || ts.sys.directoryExists(name);
   host.readFile = (name) => programs.get(name)?.source ?? readFile(name);
   host.getSourceFile = (name, version, ...rest) => {
     const program = programs.get(name);
@@ -48,7 +51,12 @@ it('compiles every TypeScript sample of the manual', () => {
   const programs = new Map(
     [...readGuides()].flatMap(([page, text]) =>
       programsOf(text).map((program, number) => [
-        join(ROOT, `${page.replace(/\W/g, '-')}-${number}.ts`),
+        // A sample that starts with its file name can be imported by the other samples of its page.
+        join(
+          ROOT,
+          page.replace(/\W/g, '-'),
+          /^\/\/ ([\w.-]+\.ts)$/m.exec(program.source)?.[1] ?? `${number}.ts`,
+        ),
         { ...program, page },
       ]),
     ),

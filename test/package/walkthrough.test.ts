@@ -12,6 +12,9 @@ import { APP, tool } from './run.ts';
 /** Packages that only the recipes use. They are linked from the checkout, which is faster than installing them. */
 const LINKED = [
   '@electric-sql/pglite',
+  '@nestjs/common',
+  '@nestjs/schedule',
+  '@nestjs/testing',
   '@upstash/ratelimit',
   '@upstash/redis',
   'bullmq',
