@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { compilerDigest, patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
@@ -22,6 +22,7 @@ export const ENTRIES = {
 /** What `require` returns of these is their default export itself: the class, as ioredis has it, or Jest's function. */
 export const CALLED = {
   ioredis: 'src/ioredis.ts',
+  'node-redlock': 'src/node-redlock.ts',
   jest: 'src/jest.ts',
   eslint: 'src/eslint.ts',
   'webpack-loader': 'src/webpack-loader.ts',
@@ -71,6 +72,11 @@ export default defineConfig([
     outDir: 'dist/bundle',
     // What is built in: the parser, and the protocol of language servers.
     onSuccess: async () => {
+      // For a bundler that meets `require('tidelock/node-redlock')`, which must return the class.
+      writeFileSync(
+        'dist/bundle/node-redlock.cjs',
+        "module.exports = require('./node-redlock.js').default;\n",
+      );
       copyFileSync('node_modules/fengari/LICENSE', 'dist/fengari.LICENSE.txt');
       copyFileSync('node_modules/js-tokens/LICENSE', 'dist/js-tokens.LICENSE.txt');
       copyFileSync(

@@ -425,8 +425,8 @@ export class Redlock {
    * Shuts down gracefully: rejects waiting calls, leaves all elections, and aborts the signal of every lock.
    *
    * Running callbacks keep their locks until they finish or `timeoutMs` has passed, and then all locks are released.
-   * Your Redis clients stay open. If you call `close` inside a callback, it resolves immediately, and the shutdown
-   * completes when the callback returns.
+   * Your Redis clients stay open. If you call `close` inside a callback, it waits for all other callbacks, and the
+   * shutdown completes when yours returns.
    *
    * @example
    * ```ts

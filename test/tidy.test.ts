@@ -78,6 +78,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   client: ['base', 'core', 'engine'],
   redlock: ['base', 'client'],
   'redlock.ts': ['client', 'redlock'],
+  'node-redlock': ['base', 'client', 'redlock'],
+  'node-redlock.ts': ['base', 'client', 'node-redlock'],
   'index.ts': [
     'base',
     'compat',
@@ -197,7 +199,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:fs/promises': ['persistence', 'cli', 'project'],
   'node:http': ['upstash', 'cli'],
-  'node:events': ['server', 'group', 'client', 'simulation', 'race'],
+  'node:events': ['server', 'group', 'client', 'node-redlock', 'node-redlock.ts', 'simulation', 'race'],
   'node:stream': ['server', 'testing', 'persistence', 'simulation'],
   'node:path': ['upstash', 'script', 'persistence', 'cli', 'simulation', 'lab', 'race', 'editor', 'project'],
   'node:os': ['platform', 'persistence', 'server', 'redlock', 'cli'],
@@ -279,6 +281,8 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ],
   // Only their types, for the clients that callers are given.
   race: ['ioredis', 'redis'],
+  // Only for types.
+  'node-redlock': ['ioredis'],
   'ioredis.ts': ['ioredis'],
   'redis.ts': ['redis'],
   'vitest.ts': ['vitest'],
@@ -458,6 +462,9 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'the counts of the process, which have no effect on engines',
   'script/profile/profile-folder.ts ofProcess': 'the times of the process, which have no effect on engines',
   'client/evalsha-command.ts makers': 'a cache with the same result for all clients of a class',
+  'client/subscriber.ts subscribers': "of the user's clients, one for each, which all locks share",
+  'redlock/hold/scope.ts scopes': 'the async context, in which each Redlock only looks for its own locks',
+  'node-redlock/plain-quorum.ts known': "one entry for each set of the user's clients, held weakly",
   'client/connection-watch.ts watches': "of the user's clients, one for each, which all locks share",
 };
 
@@ -497,7 +504,7 @@ describe('code and comments', () => {
   });
 
   it('document every export of the package', () => {
-    const faces = ['index.ts', 'redlock.ts', 'lab.ts', 'race.ts', 'lint.ts', 'scripts.ts'];
+    const faces = ['index.ts', 'redlock.ts', 'node-redlock.ts', 'lab.ts', 'race.ts', 'lint.ts', 'scripts.ts'];
     const bare = faces.flatMap((path) => undocumentedExports(sources, path));
     expect(bare.map((name) => `${name}: add a doc comment`)).toEqual([]);
   });

@@ -36,6 +36,8 @@ const NOT_VARIABLES = new Set([
   'TIDELOCK_EVICTION',
   'TIDELOCK_UNKNOWN_SERVER',
   'TIDELOCK_ELECTION',
+  'TIDELOCK_DATABASE',
+  'TIDELOCK_MOCK',
 ]);
 
 function variablesIn(source: string): readonly string[] {

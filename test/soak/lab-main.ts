@@ -6,10 +6,10 @@
 import { judge } from '../../src/lab/check/judge.ts';
 import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
 import { run } from '../../src/lab/run/run.ts';
-import { type Subject, subjectsOf } from '../support/lab/subject.ts';
+import { dropInSubject, type Subject, subjectsOf } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
-const SUBJECTS = subjectsOf(100);
+const SUBJECTS = [...subjectsOf(100), dropInSubject(100)];
 const SECONDS = 60;
 const REPORT_EVERY = 100;
 

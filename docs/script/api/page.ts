@@ -61,6 +61,15 @@ export const API_PAGES: readonly ApiPage[] = [
     main: ['Redlock', 'RedlockOptions', 'LockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
   },
   {
+    file: 'node-redlock.md',
+    title: 'Drop-in for redlock API',
+    introduction:
+      'The `tidelock/node-redlock` entry point has the API of the `redlock` package. For an introduction, read the\n' +
+      '[migration guide](../migration/redlock.md).',
+    modules: ['node-redlock'],
+    main: ['Redlock', 'Settings', 'Lock', 'ExecutionError'],
+  },
+  {
     file: 'race.md',
     title: 'Race explorer API',
     introduction:

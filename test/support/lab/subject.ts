@@ -6,6 +6,8 @@ import type { Plan } from '../../../src/lab/run/plan.ts';
 import { planner } from '../../../src/lab/search/plan-arbitrary.ts';
 import { SPACE, type SpaceChanges } from '../../../src/lab/search/space.ts';
 
+import { dropInAdapter } from './drop-in.ts';
+
 export interface Subject {
   readonly adapter: LabAdapter;
   readonly planOf: (seed: number) => Plan;
@@ -35,4 +37,8 @@ export function subjectsOf(rounds: number, without: TidelockOptions['without'] =
     adapter: tidelockAdapter({ ...options, without }),
     planOf: planner(fc, { ...space, rounds }),
   }));
+}
+
+export function dropInSubject(rounds: number): Subject {
+  return { adapter: dropInAdapter, planOf: planner(fc, { rounds }) };
 }

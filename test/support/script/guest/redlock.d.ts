@@ -1,6 +1,6 @@
 /** What tests and benchmarks use of redlock: version 4 ships no types, and those of version 5 are out of its `exports`. */
 declare module 'redlock4' {
-  import type { Redis } from 'ioredis';
+  import type { Cluster, Redis } from 'ioredis';
 
   interface Options {
     readonly retryCount?: number;
@@ -14,13 +14,13 @@ declare module 'redlock4' {
   }
 
   export default class Redlock {
-    constructor(clients: readonly Redis[], options?: Options);
+    constructor(clients: readonly (Redis | Cluster)[], options?: Options);
     lock(resources: string | readonly string[], ttlMs: number): Promise<Lock>;
   }
 }
 
 declare module 'redlock' {
-  import type { Redis } from 'ioredis';
+  import type { Cluster, Redis } from 'ioredis';
 
   interface Options {
     readonly retryCount?: number;
@@ -34,7 +34,7 @@ declare module 'redlock' {
   }
 
   export default class Redlock {
-    constructor(clients: readonly Redis[], options?: Options);
+    constructor(clients: readonly (Redis | Cluster)[], options?: Options);
     acquire(resources: readonly string[], ttlMs: number): Promise<Lock>;
     using<T>(resources: readonly string[], ttlMs: number, callback: () => Promise<T>): Promise<T>;
   }

@@ -1,0 +1,218 @@
+/** The `Lock` classes of redlock 5 and 4, as handles on a lock of tidelock. */
+import type { EventEmitter } from 'node:events';
+import type { HeldLock } from '../redlock/hold/held-lock.ts';
+import {
+  type Client,
+  ExecutionError,
+  type ExecutionResult,
+  type ExecutionStats,
+  LockError,
+} from './error.ts';
+import type { PartialSettings, Settings } from './settings.ts';
+
+/** A callback in the style of Node, which redlock 4 accepts besides returning a promise. */
+export type Callback<T> = (error: Error | null, value?: T) => void;
+
+/** The `Redlock` that a lock belongs to. */
+export interface LockOwner extends EventEmitter {
+  readonly clients: Set<Client>;
+  readonly settings: Settings;
+  acquire(resources: readonly string[], duration: number, settings?: PartialSettings): Promise<Lock>;
+  extend(existing: Lock, duration: number, settings?: PartialSettings): Promise<Lock>;
+  release(lock: Lock, settings?: PartialSettings): Promise<ExecutionResult>;
+  unlock(lock: Lock | Lock4, callback?: Callback<void>): Promise<void>;
+}
+
+/** The state of a lock that this process has acquired. */
+export interface Grant {
+  readonly held: HeldLock;
+  /** Computes `attempts`. Few callers read them, and collecting the votes takes longer than the rest of a lock. */
+  readonly attemptsOf: () => ReadonlyArray<Promise<ExecutionStats>>;
+  attempts?: ReadonlyArray<Promise<ExecutionStats>>;
+  expiration: number;
+}
+
+/** The key of a lock's Grant. The class has no private members, because tests use object literals as locks. */
+export const GRANT = Symbol('grant');
+
+/** A lock. You can also rebuild one from its `resources`, `value` and `expiration`, to extend or release it elsewhere. */
+export class Lock {
+  /** The object that extends and releases this lock. */
+  readonly redlock: LockOwner;
+  /** The locked keys. */
+  readonly resources: string[];
+  /** The value that is stored in those keys. */
+  readonly value: string;
+  /** The votes in each attempt to acquire or extend the lock. */
+  declare readonly attempts: ReadonlyArray<Promise<ExecutionStats>>;
+  /**
+   * When the lock expires, in milliseconds since the Unix epoch. It is in the past once the lock has been lost,
+   * released, or replaced by `extend`.
+   */
+  declare expiration: number;
+  /** The settings of the call that acquired the lock. */
+  readonly settings?: PartialSettings | undefined;
+  /**
+   * The fencing token, which is larger than that of every earlier holder that used tidelock. It is `undefined` for a
+   * lock of the `redlock` package.
+   */
+  readonly token?: number | undefined;
+  /** @internal */
+  declare [GRANT]?: Grant;
+
+  /** @param grant internal to tidelock */
+  constructor(
+    redlock: LockOwner,
+    resources: string[],
+    value: string,
+    attempts: ReadonlyArray<Promise<ExecutionStats>>,
+    expiration: number,
+    settings?: PartialSettings,
+    grant?: object,
+  ) {
+    this.redlock = redlock;
+    this.resources = resources;
+    this.value = value;
+    this.settings = settings;
+    // In CommonJS, `Redlock.Lock` of redlock 4 is this class too. Its fourth argument is the expiration.
+    if (typeof attempts === 'number')
+      // biome-ignore lint/correctness/noConstructorReturn: one export has to stand for two classes
+      return new Lock4(redlock, resources, value, attempts, expiration) as never;
+    if (grant === undefined) {
+      this.token = parseValue(value).token;
+      this.attempts = attempts;
+      this.expiration = expiration;
+      return;
+    }
+    this.token = (grant as Grant).held.token;
+    this[GRANT] = grant as Grant;
+    Object.defineProperty(this, 'attempts', ATTEMPTS);
+    Object.defineProperty(this, 'expiration', EXPIRATION);
+  }
+
+  /** Releases the lock. @throws {@link ExecutionError} if it had already expired or been released. */
+  release(): Promise<ExecutionResult> {
+    return this.redlock.release(this);
+  }
+
+  /** Extends the lock, and returns its replacement. @throws {@link ExecutionError} if you no longer hold it. */
+  extend(duration: number): Promise<Lock> {
+    return this.redlock.extend(this, duration);
+  }
+
+  /** redlock 4's `acquire` takes an array too, so any lock may be asked to unlock. @internal */
+  unlock(callback?: Callback<void>): Promise<void> {
+    return this.redlock.unlock(this, callback);
+  }
+}
+
+const ATTEMPTS: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Lock) {
+    const grant = this[GRANT] as Grant;
+    grant.attempts ??= grant.attemptsOf();
+    return grant.attempts;
+  },
+};
+
+/** The expiration moves back if the lock is lost, or if the wall clock is set back. */
+const EXPIRATION: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Lock) {
+    const grant = this[GRANT] as Grant;
+    const { remainingMs, nowMs } = grant.held;
+    if (remainingMs > 0) return Math.min(grant.expiration, Math.ceil(nowMs + remainingMs) + 1);
+    grant.expiration = Math.min(grant.expiration, nowMs - 1);
+    return grant.expiration;
+  },
+  set(this: Lock, expiration: number) {
+    (this[GRANT] as Grant).expiration = expiration;
+  },
+};
+
+/** Splits a stored value into the holder's value and the fencing token, which a lock of `redlock` doesn't have. */
+export function parseValue(stored: string): { readonly value: string; readonly token: number | undefined } {
+  const [, value, token] = /^(.+@.*)\|(\d+)$/.exec(stored) ?? [];
+  return value === undefined ? { value: stored, token: undefined } : { value, token: Number(token) };
+}
+
+/** The lock of redlock 4, which `lock()` returns. `extend` changes it instead of replacing it. */
+export class Lock4 {
+  /** The object that extends and releases this lock. */
+  readonly redlock: LockOwner;
+  /** The locked key or keys, as you passed them. */
+  readonly resource: string;
+  /** The value that is stored in those keys. */
+  readonly value: string;
+  /** How many attempts it took to acquire the lock. */
+  readonly attempts: number;
+  /** @internal */
+  lock: Lock;
+
+  /** @param lock internal to tidelock */
+  constructor(
+    redlock: LockOwner,
+    resource: string | string[],
+    value: string | null,
+    expiration: number,
+    attempts = 0,
+    lock?: Lock,
+  ) {
+    this.attempts = attempts;
+    this.redlock = redlock;
+    this.resource = resource as string;
+    this.value = value ?? '';
+    this.lock = lock ?? new Lock(redlock, [resource].flat(), this.value, [], expiration);
+  }
+
+  /** When the lock expires, in milliseconds since the Unix epoch. */
+  get expiration(): number {
+    return this.lock.expiration;
+  }
+
+  set expiration(expiration: number) {
+    this.lock.expiration = expiration;
+  }
+
+  /** The fencing token. See {@link Lock.token}. */
+  get token(): number | undefined {
+    return this.lock.token;
+  }
+
+  /** Releases the lock. @throws {@link LockError} if it had already expired or been released. */
+  unlock(callback?: Callback<void>): Promise<void> {
+    return this.redlock.unlock(this, callback);
+  }
+
+  /** Extends the lock. @throws {@link LockError} if you no longer hold it. */
+  extend(ttl: number, callback?: Callback<Lock4>): Promise<Lock4> {
+    const name = `resource "${this.resource}"`;
+    const extended = asLockError(this.redlock.extend(this.lock, ttl), (attempts) =>
+      attempts === 0
+        ? `Cannot extend lock on ${name} because the lock has already expired.`
+        : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,
+    );
+    const replace = (lock: Lock) => Object.assign(this, { lock });
+    return withCallback(extended.then(replace), callback);
+  }
+}
+
+/** Replaces an ExecutionError with the LockError of redlock 4. */
+export function asLockError<T>(promise: Promise<T>, messageOf: (attempts: number) => string): Promise<T> {
+  return promise.catch((cause: unknown) => {
+    if (!(cause instanceof ExecutionError)) throw cause;
+    throw new LockError(messageOf(cause.attempts.length), cause.attempts.length, { cause });
+  });
+}
+
+/** Also reports a promise's outcome to a callback, if there is one. A rejection then counts as handled. */
+export function withCallback<T>(promise: Promise<T>, callback: unknown): Promise<T> {
+  if (typeof callback === 'function')
+    promise.then(
+      (value) => callback(null, value),
+      (error: unknown) => callback(error),
+    );
+  return promise;
+}

@@ -1,0 +1,198 @@
+/**
+ * Runs tidelock's locks on the keys that the `redlock` package uses: a lock's key is its resource's name. Fencing
+ * counters, queues and restart records are stored under `tidelock:`, in the same hash slot.
+ */
+import type { Instance, Script } from '../client/instance.ts';
+import { isNoScript, textOf } from '../client/reply-word.ts';
+import { type LockClient, toInstances } from '../client/to-instance.ts';
+import { worldOfClients } from '../redlock/followed-clock.ts';
+import { keysOf, type ResourceKeys, SlotRecords } from '../redlock/instance/key.ts';
+import { loadScripts, type ScriptName, type Scripts, scriptOf } from '../redlock/instance/script.ts';
+import { warnOfDatabase } from '../redlock/instance/warning.ts';
+import type { Lock } from '../redlock/lock.ts';
+import { askQuorum } from '../redlock/quorum/ask-all.ts';
+import { type RedlockOptions, type Terms, termsOf, whole } from '../redlock/quorum/option.ts';
+import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
+import { QuorumLocks } from '../redlock/quorum-locks.ts';
+import type { Client, Reply } from './error.ts';
+import type { Settings } from './settings.ts';
+
+const PREFIX = 'tidelock:';
+const MAX_CLOCK_RATE_BOUND = 0.25;
+
+/** Overrides with which the lock-safety lab matches the grace period to its short TTLs. */
+export interface Tuning {
+  readonly options?: RedlockOptions;
+  readonly without?: Partial<Safeguards>;
+}
+
+export class PlainQuorum {
+  readonly locks: QuorumLocks;
+  readonly clients: readonly Client[];
+  readonly #keyPrefix: string;
+  readonly #terms: Terms;
+  #slots: SlotRecords | undefined;
+
+  constructor(clients: readonly Client[], settings: Settings, { options, without }: Tuning) {
+    const { driftFactor, db, restart, quarantineNewServers } = settings;
+    const world = worldOfClients(clients);
+    const instances = toInstances(clients.map(lockClientOf));
+    this.clients = clients;
+    this.#keyPrefix = keyPrefixOf(clients, instances);
+    for (const { options } of clients)
+      if (db === undefined && options !== undefined && 'db' in options && options.db)
+        warnOfDatabase(options.db);
+    this.locks = new QuorumLocks(
+      instances,
+      {
+        prefix: PREFIX,
+        // redlock asks all servers at once, and old clients would split the votes with a quorum that is asked first.
+        spareAfterMs: 0,
+        clockRateBound: Math.min(Math.max(driftFactor / 2, 0), MAX_CLOCK_RATE_BOUND),
+        ...(restart !== undefined && { restart }),
+        ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+        ...(world !== undefined && { world }),
+        ...options,
+      },
+      { keyPrefix: this.#keyPrefix, scripts: scriptsFor(db), ...without },
+    );
+    this.#terms = { ...termsOf(this.locks.context.settings, {}), isPatient: true };
+  }
+
+  /**
+   * Acquires a lock.
+   * @param resources sorted, and without duplicates
+   * @param waitMs how long to wait for a release. A caller that waits at all also waits out a grace period
+   * @throws LockUnavailable
+   */
+  acquire(
+    resources: readonly string[],
+    ttlMs: number,
+    waitMs: number,
+    waitsOutGrace: boolean,
+  ): Promise<Lock> {
+    const keys = resources.map((resource) => this.#keysOf(resource));
+    const terms = { ...this.#terms, ttlMs, waitMs, waitsOutGrace, retry: () => waitMs };
+    return this.locks.request({ resources, keys, terms });
+  }
+
+  /** Whether a cluster would reject a script with all these keys. */
+  isCrossSlot(resources: readonly string[]): boolean {
+    if (resources.length < 2 || !this.locks.context.hasCluster) return false;
+    return new Set(resources.map((resource) => this.#slotsOf().slotOf(resource))).size > 1;
+  }
+
+  /**
+   * Extends a lock that this process hasn't acquired, or releases it if `ttlMs` is 0.
+   * @throws LockUnavailable if too few servers reply
+   */
+  async changeRebuilt(resources: readonly string[], value: string, ttlMs: number): Promise<readonly Reply[]> {
+    const { context, instances, quorum } = this.locks;
+    const replies = instances.map((instance): Reply => ({ instance, kind: 'unanswered' }));
+    await askQuorum(context, {
+      resource: resources.join(', '),
+      action: ttlMs === 0 ? 'release' : 'extend',
+      request: { script: 'rebuilt', keys: resources, args: [value, String(ttlMs)] },
+      read: (answer, index) => {
+        const word = Array.isArray(answer) ? textOf(answer[0]) : undefined;
+        if (word !== 'held' && word !== 'lost') return undefined;
+        const instance = instances[index] as string;
+        replies[index] =
+          word === 'held' ? { instance, kind: 'granted', token: 0 } : { instance, kind: 'lost' };
+        return word;
+      },
+      isEnough: (words) => words.filter((word) => word === 'held').length >= quorum.votes,
+    });
+    return replies;
+  }
+
+  #keysOf(resource: string): ResourceKeys {
+    const key = this.#keyPrefix + resource;
+    let keys = keysOf(PREFIX, key);
+    if (key === '' || key.includes('{') || key.includes('}')) {
+      // A name with stray braces can't be its own hash tag, so use a number from the same slot.
+      const slots = this.#slotsOf();
+      const slot = slots.slotOf(resource);
+      if (slots.slotOf(keys.counter) !== slot)
+        keys = keysOf(`${PREFIX}slot:`, `{${slots.tagOf(slot)}}${key}`);
+    }
+    return { resource, lock: resource, counter: keys.counter, queue: keys.queue, tombstone: keys.tombstone };
+  }
+
+  #slotsOf(): SlotRecords {
+    this.#slots ??= new SlotRecords(PREFIX, this.#keyPrefix);
+    return this.#slots;
+  }
+}
+
+/** A trie with one level for each client, so that an entry is collected with any of its clients. */
+interface Known {
+  readonly next: WeakMap<object, Known>;
+  readonly bySettings: Map<string, PlainQuorum>;
+}
+
+const known: Known = { next: new WeakMap(), bySettings: new Map() };
+
+/** Returns the quorum of these clients. Many services create a `Redlock` for every call, and all of them share it. */
+export function sharedQuorum(
+  clients: readonly Client[],
+  settings: Settings,
+  tuning: Tuning = {},
+): PlainQuorum {
+  let node = known;
+  for (const client of clients) {
+    if (Object(client) !== client) throw new TypeError(`Redlock needs Redis clients, got ${String(client)}`);
+    const next = node.next.get(client) ?? { next: new WeakMap(), bySettings: new Map() };
+    node.next.set(client, next);
+    node = next;
+  }
+  const name = `${settings.driftFactor} ${settings.db} ${settings.restart} ${settings.quarantineNewServers}`;
+  const quorum = node.bySettings.get(name) ?? new PlainQuorum(clients, settings, tuning);
+  node.bySettings.set(name, quorum);
+  return quorum;
+}
+
+/** @throws RangeError if the clients of clusters differ in their prefix, which decides a key's hash slot */
+function keyPrefixOf(clients: readonly Client[], instances: readonly Instance[]): string {
+  const prefixes = new Set(clients.map(({ options }) => options?.keyPrefix ?? ''));
+  if (prefixes.size === 1) return [...prefixes].join('');
+  if (instances.some(({ isCluster }) => isCluster === true))
+    throw new RangeError('if a client is a Cluster, all clients must have the same keyPrefix');
+  return '';
+}
+
+/**
+ * Adapts the scripts. They take a sorted set for a read lock, but under a plain name it is the user's data, so they are
+ * made to refuse it. `SELECT` doesn't affect the connection and, as in @sesamecare-oss/redlock, is ignored on servers
+ * that have only one database.
+ */
+function scriptsFor(db: number | undefined): Scripts {
+  const select = db === undefined ? '' : `redis.pcall('SELECT', ${whole('db', db, 0, 2 ** 31 - 1)}) `;
+  const scripts = Object.entries(loadScripts()) as [ScriptName, Script][];
+  return Object.fromEntries(
+    scripts.map(([name, { source }]) => [
+      name,
+      scriptOf(name, select + source.replaceAll("'zset'", "'no read locks'")),
+    ]),
+  ) as Scripts;
+}
+
+/** A client that only has callbacks, such as node-redis 3. redlock 4 supports those. */
+export interface CallbackClient {
+  eval(words: (string | number)[], callback: (error: Error | null, reply: unknown) => void): unknown;
+  evalsha?: CallbackClient['eval'];
+}
+
+function lockClientOf(client: object): LockClient {
+  if (!('internal_send_command' in client)) return client as LockClient;
+  const call = (method: 'eval' | 'evalsha', words: (string | number)[]) =>
+    new Promise((resolve, reject) =>
+      (client as unknown as CallbackClient)[method]?.(words, (error, reply) =>
+        error ? reject(error) : resolve(reply),
+      ),
+    );
+  return ({ sha1, source }: Script, keys: readonly string[], args: readonly string[]) =>
+    call('evalsha', [sha1, keys.length, ...keys, ...args]).catch((error: unknown) =>
+      isNoScript(error) ? call('eval', [source, keys.length, ...keys, ...args]) : Promise.reject(error),
+    );
+}
