@@ -21,11 +21,14 @@ end
 -- reading a key. It writes nothing for other requests; the code below handles them.
 local answers, requests, proposed = {}, (#ARGV - 3) / 4, 0
 if high_before and not until_ms and #KEYS == 2 + 3 * requests then
-  local seen = redis.call('MGET', unpack(KEYS, 3))
-  for i = 1, requests do
+  -- MGET returns nil for a key that isn't a string, such as a shared lock, and on Kvrocks, SET NX overwrites one.
+  local seen, others = redis.call('MGET', unpack(KEYS, 3)), redis.call('EXISTS', unpack(KEYS, 3))
+  for i = 1, 3 * requests do
+    others = seen[i] and others - 1 or others
+  end
+  for i = 1, others == 0 and requests or 0 do
     local lock, arg = 3 * i, 4 * i + 1
-    -- MGET returns nil for the sorted set of a shared lock, and on Kvrocks, SET NX overwrites one.
-    if not seen[lock - 2] and not seen[lock] and redis.call('EXISTS', KEYS[lock]) == 0 then
+    if not seen[lock - 2] and not seen[lock] then
       local counter, shown = tonumber(seen[lock - 1]), ARGV[arg + 2]
       local token, last = tonumber(shown), counter or high
       if last < floor then
@@ -35,19 +38,14 @@ if high_before and not until_ms and #KEYS == 2 + 3 * requests then
         token = last + 1
         shown = string.format('%.0f', token)
       end
-      local is_counted = true
-      if counter and token <= high then
-        redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
-      elseif counter then
-        redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
-        high = token % 64 == 0 and token + 63 or token
-      else
-        -- This fails if the key of the counter contains something else.
-        is_counted = redis.call('SET', KEYS[lock + 1], shown, 'NX', 'PX', idle_ms)
-        high = is_counted and token or high
-      end
-      if is_counted then
-        redis.call('SET', KEYS[lock], ARGV[arg] .. '|' .. shown, 'PX', ARGV[arg + 1])
+      -- This fails if an earlier request in this call has got the lock.
+      if redis.call('SET', KEYS[lock], ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
+        if counter and token <= high then
+          redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
+        else
+          redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
+          high = counter and token % 64 == 0 and token + 63 or token
+        end
         answers[i] = shown
         proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
       end

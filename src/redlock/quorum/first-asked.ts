@@ -28,7 +28,7 @@ export class FirstAsked {
     this.#quorum = quorum;
     this.#endOfTurn = endOfTurn;
     this.#everyone = [...batchers.keys()];
-    this.#hasSpares = hasSpares;
+    this.#hasSpares = hasSpares && quorum.votes < batchers.length;
   }
 
   /** Returns the instances to ask first. If fewer than a quorum are expected to reply, it returns all of them. */
