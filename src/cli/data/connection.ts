@@ -1,4 +1,4 @@
-/** A minimal Redis client for the command line. A connection handles one request at a time. */
+/** A minimal Redis client for the command line. A connection handles one call at a time. */
 import { connect as dial, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as dialSecurely } from 'node:tls';
 import { type ByteString, fromText } from '../../base/bytes.ts';
@@ -12,6 +12,8 @@ import type { ServerUrl } from './server-url.ts';
 export interface Remote {
   /** @throws Error if the connection closes before the reply arrives */
   call(argv: readonly ByteString[]): Promise<Reply>;
+  /** Like `call`, for a pipeline of requests. */
+  callAll(requests: readonly (readonly ByteString[])[]): Promise<readonly Reply[]>;
   /**
    * Sends a request such as MONITOR, and passes every reply that follows to `onReply`. Resolves when the connection
    * closes.
@@ -38,8 +40,10 @@ export interface TlsOptions {
  */
 export async function connect(url: ServerUrl, options: TlsOptions, signal?: AbortSignal): Promise<Remote> {
   const socket = await open(url, options, signal);
+  const callAll = callOver(socket);
   const remote: Remote = {
-    call: callOver(socket),
+    call: async (argv) => (await callAll([argv]))[0] as Reply,
+    callAll,
     follow: (argv, onReply) => followOver(socket, argv, onReply),
     isOpen: () => socket.writable,
     onClose: (listener) => socket.once('close', listener),
@@ -103,16 +107,20 @@ async function demand(remote: Remote, words: readonly string[]): Promise<void> {
   if (reply instanceof ErrorReply) throw new Error(`${words[0]}: ${reply.text}`);
 }
 
-function callOver(socket: Socket): Remote['call'] {
+function callOver(socket: Socket): Remote['callAll'] {
   const decoder = new ReplyDecoder();
-  return (argv) =>
+  return (requests) =>
     new Promise((resolve, reject) => {
+      const replies: Reply[] = [];
       const onData = (chunk: Buffer): void => {
         decoder.feed(chunk);
-        const reply = nextReply(decoder, socket);
-        if (reply === undefined) return;
+        while (replies.length < requests.length) {
+          const reply = nextReply(decoder, socket);
+          if (reply === undefined) return;
+          replies.push(reply);
+        }
         settle();
-        resolve(reply);
+        resolve(replies);
       };
       const onClose = (): void => {
         settle();
@@ -124,7 +132,7 @@ function callOver(socket: Socket): Remote['call'] {
       };
       const settle = (): void => void socket.off('data', onData).off('close', onClose).off('error', onError);
       socket.on('data', onData).on('close', onClose).on('error', onError);
-      socket.write(encodeRequest(argv), 'latin1');
+      socket.write(requests.map((argv) => encodeRequest(argv)).join(''), 'latin1');
     });
 }
 

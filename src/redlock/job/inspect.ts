@@ -6,6 +6,7 @@ import { permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { LONGEST_MS, MAX_PERMITS, resourcesOf, whole } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
+import type { Quorum } from '../round/quorum.ts';
 import { releasedIn } from '../round/release-vote.ts';
 import { MAX_TOKEN } from '../round/vote.ts';
 
@@ -36,7 +37,8 @@ export interface ForceReleaseOptions extends InspectOptions {
   readonly token: number;
 }
 
-type Sighting = (LockHolder & { readonly value: string }) | 'free';
+/** What one instance reports about a lock. */
+export type Sighting = (LockHolder & { readonly value: string }) | 'free';
 
 /**
  * Returns the lock's holder, or undefined if the lock is free.
@@ -97,18 +99,24 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   return permitKeysOf(prefix, resource, whole('slot', slot, 0, MAX_PERMITS - 1));
 }
 
-/** Finds the holder that has a quorum, or could have one counting the instances that didn't reply. */
 async function findHolder(
   { context }: QuorumLocks,
   keys: ResourceKeys,
 ): Promise<Exclude<Sighting, 'free'> | undefined> {
-  const { instances, votes } = context.quorum;
   const sightings = await askQuorum(context, {
     resource: keys.resource,
     action: 'inspect',
     request: peekRequest(keys),
     read: readSighting,
   });
+  return holderOf(sightings, context.quorum);
+}
+
+/** Finds the holder that has a quorum, or could have one counting the instances that didn't reply. */
+export function holderOf(
+  sightings: readonly Sighting[],
+  { instances, votes }: Quorum,
+): Exclude<Sighting, 'free'> | undefined {
   const holders = sightings.filter((sighting) => sighting !== 'free');
   const groups = holders.map((one) =>
     holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
