@@ -85,6 +85,7 @@ export const PARTS: Parts = {
   'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
   'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
   'cli-lock-action': { 'cli/lock/run.ts': ['cli/lock/command.ts'] },
+  'cli-lock-watchdog': { 'cli/lock/job/watchdog-process.ts': ['cli/main.ts'] },
   'cli-locks-action': { 'cli/lock/list.ts': ['cli/lock/command.ts'] },
   'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
   'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },

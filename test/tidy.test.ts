@@ -212,7 +212,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:readline': ['cli'],
   'node:perf_hooks': ['cli'],
   'node:timers': ['platform', 'race'],
-  'node:timers/promises': ['race'],
+  'node:timers/promises': ['race', 'cli'],
   'node:v8': ['platform', 'cli', 'simulation'],
   commander: ['cli'],
   'cli-progress': ['cli'],

@@ -1,7 +1,9 @@
 /** `tidelock exec`: runs a command while TCP servers are up, in place of `docker compose up` and `down`. */
 import { usesUpstash } from '../../upstash/environment.ts';
 import { warmUp } from '../serve/warm-up.ts';
+import { fail } from '../terminal/output.ts';
 import { runCommand } from '../terminal/run-command.ts';
+import { CommandNotStarted } from '../terminal/start-command.ts';
 import { checkPortsAreFree } from './free-port.ts';
 import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
 import { type Service, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
@@ -20,6 +22,10 @@ export async function exec(words: readonly string[], options: ExecOptions): Prom
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
     warmUp();
     process.exitCode = await runCommand(words, environment);
+  } catch (error) {
+    if (!(error instanceof CommandNotStarted)) throw error;
+    fail(error);
+    process.exitCode = error.exitCode;
   } finally {
     await Promise.all(services.map((service) => service.close()));
   }

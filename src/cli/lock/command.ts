@@ -2,16 +2,18 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { listLocks } from './list.ts';
+import { LockCommand } from './lock-command.ts';
 import { runLocked } from './run.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 export function addLock(program: Command): void {
-  const command = program
-    .command('lock')
+  const command = new LockCommand('lock')
+    .copyInheritedSettings(program)
+    .passThroughOptions()
     .summary('Run a command while holding a lock')
     .description(
-      'Run a command while holding a distributed lock in Redis, like flock across machines. tidelock renews the lock while the command runs, passes signals on to it, and puts the fencing token in TIDELOCK_TOKEN. If the lock is lost, the command gets SIGTERM, and SIGKILL five seconds later.',
+      'Run a command while holding a distributed lock in Redis, like flock across machines. tidelock renews the lock until the command and its child processes have exited, passes signals on to them, and puts the fencing token in TIDELOCK_TOKEN.\n\nIf the lock is lost or about to expire, they get SIGTERM. SIGKILL follows five seconds later, or just before the lock expires if that is sooner. If tidelock itself is killed, so are they.',
     )
     .usage('<name> [options] -- <command...>')
     .argument('<name>', 'the name of the lock')
@@ -24,23 +26,33 @@ export function addLock(program: Command): void {
     .option('-n, --no-wait', 'fail immediately if someone else holds the lock')
     .option('--ttl <duration>', 'how long the lock stays held if this process dies (default: 10s)', duration)
     .option('--max-hold <duration>', 'stop the command if it runs for longer than this', duration)
-    .option('--label <text>', 'the holder name that `tidelock locks` shows (default: hostname:pid)');
+    .option('--label <text>', 'the holder name that `tidelock locks` shows (default: hostname:pid)')
+    .option(
+      '--leave-background',
+      'release the lock as soon as the command exits, and leave its background processes running',
+    )
+    .option('-q, --quiet', "don't print what tidelock is waiting for");
+  program.addCommand(command);
   addServerOptions(command)
     .addHelpText(
       'after',
       `
 tidelock exits with the command's exit code, or with:
   69   Redis is unavailable
-  70   the lock was lost
+  70   the lock was lost, or --max-hold ran out
   75   someone else holds the lock
-  127  the command could not be started
+  126  the command could not be executed
+  127  the command was not found
 
 Examples:
   # Run migrations on one machine at a time
   npx tidelock lock migrate --url redis://127.0.0.1:6379 -- npm run migrate
 
   # Skip a cron job if it is already running
-  npx tidelock lock backup --no-wait -- ./backup.sh`,
+  npx tidelock lock backup --no-wait -- ./backup.sh
+
+  # Find the master through Sentinel
+  npx tidelock lock backup --url redis+sentinel://s1:26379,s2:26379/mymaster -- ./backup.sh`,
     )
     .action(runLocked);
 }
@@ -50,9 +62,10 @@ export function addLocks(program: Command): void {
     .command('locks')
     .summary('List the locks that are currently held')
     .description(
-      'List the distributed locks that are currently held, with the holder, fencing token and remaining TTL of each. This only reads from Redis.',
+      'List the distributed locks that are currently held, with the holder, fencing token and remaining TTL of each, and when each runOnce job is next due. This only reads from Redis, so a user with +@read is enough.',
     )
-    .option('--json', 'print JSON instead of a table');
+    .option('--schedules', 'list only the schedules of runOnce jobs')
+    .option('--json', 'print the locks as a JSON array, or with --schedules, the schedules');
   addServerOptions(command)
     .addHelpText('after', '\nExamples:\n  npx tidelock locks --url redis://127.0.0.1:6379')
     .action(listLocks);
@@ -63,7 +76,7 @@ function addServerOptions(command: Command): Command {
     command
       .option(
         '-u, --url <url>',
-        'the Redis server, as redis://[[user:]password@]host[:port][/db]; repeat the option for a quorum of servers (default: REDIS_URL, or 127.0.0.1:6379)',
+        'the Redis server, as redis://[[user:]password@]host[:port][/db] or redis+sentinel://[[user:]password@]host[:port],…/master[/db]; repeat the option for a quorum of servers (default: REDIS_URL, or 127.0.0.1:6379)',
         (url, previous: readonly string[] = []) => [...previous, url],
       )
       .option('--prefix <prefix>', "prefix of the lock keys, including your client's keyPrefix", 'lock:'),

@@ -1,113 +1,107 @@
-/** `tidelock locks`: finds lock keys with SCAN, and asks the servers who holds each lock. It never writes to Redis. */
+/** `tidelock locks`: lists the locks that a quorum of servers agrees on, and the schedules of `runOnce`. */
 import { parseLockKey } from '../../redlock/instance/key.ts';
-import { inspect, type LockHolder } from '../../redlock/job/inspect.ts';
+import { holderOf, type LockHolder } from '../../redlock/job/inspect.ts';
 import { QuorumLocks } from '../../redlock/quorum-locks.ts';
+import type { Quorum } from '../../redlock/round/quorum.ts';
+import { hideSecrets } from '../terminal/output.ts';
+import { describeHolder, formatTable, printable } from './format.ts';
+import { readServer, type ServerContents } from './scan.ts';
 import { type LockServer, type ServerOptions, serversOf } from './server.ts';
 
-interface Row extends LockHolder {
+interface ListOptions extends ServerOptions {
+  readonly json?: boolean;
+  readonly schedules?: boolean;
+}
+
+interface LockRow extends LockHolder {
   readonly name: string;
   /** The permit number, if the lock is a semaphore. */
   readonly slot?: number;
 }
 
-const KEYS_PER_SCAN = 1_000;
-const LOCKS_PER_CALL = 100;
+interface ScheduleRow {
+  readonly name: string;
+  /** When the next run is due, by the server's clock, in milliseconds since the Unix epoch. */
+  readonly dueAtMs: number;
+}
 
-export async function listLocks(options: ServerOptions & { readonly json?: boolean }): Promise<void> {
+export async function listLocks(options: ListOptions): Promise<void> {
   const { prefix } = options;
   const servers = serversOf(options);
-  // Turn off restart detection, because it would write to the servers.
-  const locks = new QuorumLocks(
+  // This only validates the prefix and the list of servers. Restart detection is off, because it would write.
+  const { quorum } = new QuorumLocks(
     servers.map(({ instance }) => instance),
     { prefix, restart: 'nothing' },
   );
   try {
-    const found = (await scanQuorum(servers, prefix, locks.quorum.votes)).flatMap(
-      (key) => parseLockKey(prefix, key) ?? [],
-    );
-    const rows: Row[] = [];
-    for (let from = 0; from < found.length; from += LOCKS_PER_CALL) {
-      const looks = found.slice(from, from + LOCKS_PER_CALL).map(async ({ name, ...permit }) => {
-        const holder = await inspect(locks, name, permit);
-        return holder === undefined ? [] : [{ name, ...permit, ...holder }];
-      });
-      rows.push(...(await Promise.all(looks)).flat());
-    }
-    console.log(options.json === true ? JSON.stringify(rows, undefined, 2) : formatTable(rows));
+    const contents = await readQuorum(servers, prefix, quorum);
+    console.log(format(locksIn(contents, prefix, quorum), schedulesIn(contents), options));
   } finally {
-    await locks.close();
     for (const server of servers) server.close();
   }
 }
 
-/**
- * Returns the sorted union of the lock keys on all servers.
- * @throws Error if fewer than `votes` servers can be read
- */
-async function scanQuorum(
+/** @throws Error if fewer than a quorum of the servers can be read */
+async function readQuorum(
   servers: readonly LockServer[],
   prefix: string,
-  votes: number,
-): Promise<readonly string[]> {
-  const scans = await Promise.allSettled(servers.map((server) => scan(server, prefix)));
-  const problems = scans.flatMap((one) => (one.status === 'rejected' ? [String(one.reason?.message)] : []));
+  { votes }: Quorum,
+): Promise<readonly ServerContents[]> {
+  const reads = await Promise.allSettled(servers.map((server) => readServer(server, prefix)));
+  const problems = reads.flatMap((one) => (one.status === 'rejected' ? [String(one.reason?.message)] : []));
   if (servers.length - problems.length < votes) throw new Error(problems.join('\n'));
-  for (const problem of problems) console.error(`Warning: ${problem}`);
-  return [...new Set(scans.flatMap((one) => (one.status === 'fulfilled' ? one.value : [])))].sort();
+  for (const problem of problems) console.error(`Warning: ${hideSecrets(problem)}`);
+  return reads.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
 }
 
-async function scan(server: LockServer, prefix: string): Promise<readonly string[]> {
-  // After the prefix, a lock key continues with `{`, `:`, `;` or `permit`. This excludes counters and tombstones.
-  const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;p]*`;
-  const keys: string[] = [];
-  for (const node of await mastersOf(server)) {
-    let cursor = '0';
-    do {
-      const words = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_SCAN)];
-      const [next, some] = (await server.call(words, node)) as [string, string[]];
-      for (const key of some) keys.push(key);
-      cursor = next;
-    } while (cursor !== '0');
-  }
-  return keys;
+function locksIn(contents: readonly ServerContents[], prefix: string, quorum: Quorum): readonly LockRow[] {
+  return sortedKeys(contents.map(({ locks }) => locks)).flatMap((key) => {
+    const lock = parseLockKey(prefix, key);
+    const holder = holderOf(
+      contents.map(({ locks }) => locks.get(key) ?? 'free'),
+      quorum,
+    );
+    if (lock === undefined || holder === undefined) return [];
+    const { label, token, remainingMs, readers } = holder;
+    return [{ ...lock, label, token, remainingMs, readers }];
+  });
 }
 
-/** Returns the addresses of a cluster's masters, or `[undefined]` for a standalone server. */
-async function mastersOf(server: LockServer): Promise<readonly (string | undefined)[]> {
-  await server.call(['PING']);
-  const ranges = (await server.call(['CLUSTER', 'SLOTS']).catch(() => [])) as [
-    number,
-    number,
-    [string | null, number],
-  ][];
-  const masters = new Set(ranges.map(([, , [host, port]]) => `${host ?? ''}:${port}`));
-  return masters.size === 0 ? [undefined] : [...masters];
+/** A job only runs if it is due on every server that answers, so the latest time is the one that matters. */
+function schedulesIn(contents: readonly ServerContents[]): readonly ScheduleRow[] {
+  return sortedKeys(contents.map(({ schedules }) => schedules)).map((name) => ({
+    name,
+    dueAtMs: Math.max(...contents.map(({ schedules }) => schedules.get(name) ?? 0)),
+  }));
 }
 
-function formatTable(rows: readonly Row[]): string {
+function sortedKeys(maps: readonly ReadonlyMap<string, unknown>[]): readonly string[] {
+  return [...new Set(maps.flatMap((map) => [...map.keys()]))].sort();
+}
+
+function format(locks: readonly LockRow[], schedules: readonly ScheduleRow[], options: ListOptions): string {
+  if (options.json === true) return JSON.stringify(options.schedules ? schedules : locks, undefined, 2);
+  if (options.schedules === true) return formatSchedules(schedules);
+  return formatLocks(locks) + (schedules.length === 0 ? '' : `\n\n${formatSchedules(schedules)}`);
+}
+
+function formatLocks(rows: readonly LockRow[]): string {
   if (rows.length === 0) return 'No locks are held.';
-  const lines = [
+  return formatTable([
     ['NAME', 'HOLDER', 'TOKEN', 'EXPIRES IN'],
-    ...rows.map(({ name, slot, label, readers, token, remainingMs }) => [
-      printable(name) + (slot === undefined ? '' : ` (permit ${slot})`),
-      (printable(label) || '-') +
-        (readers === 0 ? '' : ` (${readers} ${readers === 1 ? 'reader' : 'readers'})`),
-      String(token),
-      Number.isFinite(remainingMs) ? `${(remainingMs / 1_000).toFixed(1)} s` : 'never',
+    ...rows.map((row) => [
+      printable(row.name) + (row.slot === undefined ? '' : ` (permit ${row.slot})`),
+      describeHolder(row),
+      String(row.token),
+      Number.isFinite(row.remainingMs) ? `${(row.remainingMs / 1_000).toFixed(1)} s` : 'never',
     ]),
-  ];
-  const widths = [0, 1, 2].map((column) =>
-    lines.reduce((most, cells) => Math.max(most, cells[column]?.length ?? 0), 0),
-  );
-  return lines
-    .map((cells) => cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))
-    .join('\n');
+  ]);
 }
 
-/** Escapes the characters that a terminal would act on. */
-function printable(text: string): string {
-  return text.replace(
-    /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+function formatSchedules(rows: readonly ScheduleRow[]): string {
+  if (rows.length === 0) return 'No jobs have a schedule.';
+  return formatTable([
+    ['JOB', 'NEXT DUE'],
+    ...rows.map(({ name, dueAtMs }) => [printable(name), new Date(dueAtMs).toISOString()]),
+  ]);
 }

@@ -1,10 +1,15 @@
-/** `tidelock lock`: runs a command under a lock, and stops it if the lock is lost. */
+/** `tidelock lock`: waits for a lock, runs a command under it, and chooses the exit code. */
+import { inspect } from '../../redlock/job/inspect.ts';
 import type { Lock } from '../../redlock/lock.ts';
-import type { LockOptions } from '../../redlock/quorum/option.ts';
+import { LONGEST_MS, type LockOptions, SHORTEST_TTL_MS, whole } from '../../redlock/quorum/option.ts';
 import { QuorumLocks } from '../../redlock/quorum-locks.ts';
 import { LockLost, LockUnavailable } from '../../redlock/round/error.ts';
 import { fail } from '../terminal/output.ts';
-import { runCommand } from '../terminal/run-command.ts';
+import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';
+import { CommandNotStarted } from '../terminal/start-command.ts';
+import { describeHolder, printable } from './format.ts';
+import { JobStopped, supervise } from './job/supervise.ts';
+import { Watchdog } from './job/watchdog.ts';
 import { type ServerOptions, serversOf } from './server.ts';
 
 /** The options of `tidelock lock`. Durations are in milliseconds. */
@@ -13,55 +18,102 @@ interface RunOptions extends ServerOptions {
   readonly ttl?: number;
   readonly maxHold?: number;
   readonly label?: string;
+  readonly leaveBackground?: boolean;
+  readonly quiet?: boolean;
 }
 
-/** Exit codes from sysexits.h; 127 is the shell's code for a missing command. */
-const EXIT = { unavailable: 69, lost: 70, held: 75, notStarted: 127 };
-const KILL_AFTER_MS = 5_000;
+/** Exit codes from sysexits.h. */
+const EXIT = { unavailable: 69, lost: 70, held: 75 };
+const REPORT_WAIT_AFTER_MS = 1_000;
 
 export async function runLocked(name: string, words: readonly string[], options: RunOptions): Promise<void> {
-  const { prefix, ttl, maxHold, label, wait } = options;
+  const { prefix, ttl, maxHold, label } = options;
+  if (maxHold !== undefined) whole('maxHoldMs', maxHold, SHORTEST_TTL_MS, LONGEST_MS);
   const servers = serversOf(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
-    { prefix, ...(label !== undefined && { label }) },
+    { prefix, ...(label !== undefined && { label }), ...(ttl !== undefined && { ttlMs: ttl }) },
   );
-  const terms: LockOptions = {
-    ...(ttl !== undefined && { ttlMs: ttl }),
-    ...(maxHold !== undefined && { maxHoldMs: maxHold }),
-    ...((wait === false || typeof wait === 'number') && { waitMs: Number(wait) }),
-  };
-  let running: Promise<number> | undefined;
-  const run = ({ token, signal }: Lock) => {
-    const environment = { TIDELOCK_TOKEN: String(token) };
-    running = runCommand(words, environment, { signal, killAfterMs: KILL_AFTER_MS }).catch(
-      (error: unknown) => {
-        fail(error);
-        return EXIT.notStarted;
-      },
-    );
-    return running;
-  };
+  // Handle the signals from the start, because the kernel doesn't deliver unhandled ones to process 1.
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  const stopListening = onSignals(STOP_SIGNALS, (received) => interruption.abort(received));
+  let watchdog: Watchdog | undefined;
+  let lock: Lock | undefined;
+  try {
+    watchdog = await Watchdog.start();
+    lock = await acquire(locks, name, { ...options, signal });
+    signal.throwIfAborted();
+    process.exitCode = await supervise(words, {
+      lock,
+      ttlMs: locks.context.settings.ttlMs,
+      watchdog,
+      maxHoldMs: maxHold,
+      leavesBackground: options.leaveBackground === true,
+      onBackground: (pids) => reportBackground(pids, options),
+    });
+  } catch (error) {
+    if (signal.aborted && error === signal.reason) {
+      process.exitCode = exitCodeOf(signal.reason);
+      raiseAtExit(signal.reason);
+    } else await reportFailure(error, locks, name);
+  } finally {
+    await watchdog?.finish();
+    await lock?.release();
+    await locks.close();
+    for (const server of servers) server.close();
+    stopListening();
+  }
+}
+
+async function acquire(
+  locks: QuorumLocks,
+  name: string,
+  { wait, quiet, signal }: RunOptions & { readonly signal: AbortSignal },
+): Promise<Lock> {
+  const hasLimit = wait === false || typeof wait === 'number';
+  const terms: LockOptions = { signal, ...(hasLimit && { waitMs: Number(wait) }) };
+  let isWaiting = quiet !== true;
+  const timer = setTimeout(async () => {
+    const obstacle = await describeObstacle(locks, name);
+    if (isWaiting) console.error(`Waiting for the lock on ${printable(name)}${obstacle}`);
+  }, REPORT_WAIT_AFTER_MS);
   try {
     // If `--wait` sets no time limit, retry for as long as someone else holds the lock. Any other error, such as a
     // Redis outage, stops the retries.
     for (;;) {
       try {
-        process.exitCode = await locks.using(name, terms, run);
-        return;
+        return await locks.acquire(name, terms);
       } catch (error) {
-        if (!(error instanceof LockUnavailable && error.isContention) || terms.waitMs !== undefined)
-          throw error;
+        if (hasLimit || !(error instanceof LockUnavailable && error.isContention)) throw error;
       }
     }
-  } catch (error) {
-    fail(error instanceof LockLost ? `${error.message}, so the command was stopped` : error);
-    await running;
-    if (error instanceof LockLost) process.exitCode = EXIT.lost;
-    if (error instanceof LockUnavailable)
-      process.exitCode = error.isContention ? EXIT.held : EXIT.unavailable;
   } finally {
-    await locks.close();
-    for (const server of servers) server.close();
+    isWaiting = false;
+    clearTimeout(timer);
   }
+}
+
+/** Returns the end of a sentence about a lock that can't be acquired. */
+function describeObstacle(locks: QuorumLocks, name: string): Promise<string> {
+  return inspect(locks, name).then(
+    (holder) => (holder === undefined ? '' : `, which is held by ${describeHolder(holder)}`),
+    () => ', because Redis is unavailable or in its grace period',
+  );
+}
+
+function reportBackground(pids: readonly number[], { quiet }: RunOptions): void {
+  if (quiet === true || pids.length === 0) return;
+  console.error(
+    `The command has exited. Keeping the lock until its background processes exit too: ${pids.map(Math.abs).join(', ')}. To release it at once, use --leave-background.`,
+  );
+}
+
+async function reportFailure(error: unknown, locks: QuorumLocks, name: string): Promise<void> {
+  const isHeld = error instanceof LockUnavailable && error.isContention;
+  const holder = isHeld ? await inspect(locks, name).catch(() => undefined) : undefined;
+  fail(isHeld && holder !== undefined ? `${error.message}; it is held by ${describeHolder(holder)}` : error);
+  if (error instanceof LockUnavailable) process.exitCode = isHeld ? EXIT.held : EXIT.unavailable;
+  if (error instanceof JobStopped || error instanceof LockLost) process.exitCode = EXIT.lost;
+  if (error instanceof CommandNotStarted) process.exitCode = error.exitCode;
 }

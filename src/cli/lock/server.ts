@@ -1,6 +1,6 @@
 /**
  * The Redis connection for `tidelock lock` and `tidelock locks`, which needs no client library. It reconnects when
- * necessary, and follows cluster redirections.
+ * necessary, and follows cluster redirections and Sentinel failovers.
  */
 import { fromText, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
@@ -9,14 +9,28 @@ import type { Instance } from '../../client/instance.ts';
 import { isNoScript } from '../../client/reply-word.ts';
 import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
 import { type ServerUrl, serverOf } from '../data/server-url.ts';
+import { parseSentinelUrl, Sentinels } from './sentinel.ts';
 
 export interface ServerOptions extends TlsOptions {
   readonly url?: readonly string[];
   readonly prefix: string;
+  readonly authWarning: boolean;
+}
+
+/** An error reply, as opposed to a failure of the connection. */
+export class ServerError extends Error {
+  /** The first word of the reply, such as `NOPERM`. */
+  readonly code: string;
+
+  constructor({ text }: ErrorReply) {
+    super(toText(text));
+    this.code = text.split(' ', 1)[0] ?? '';
+  }
 }
 
 /** A connection that doesn't answer within this time is replaced. */
 const TIMEOUT_MS = 5_000;
+const REDIRECTION = /^(MOVED|ASK) \d+ (\S+)/;
 const MAX_REDIRECTIONS = 5;
 const RECONNECT_MS = 50;
 
@@ -24,6 +38,7 @@ export class LockServer {
   readonly instance: Instance;
   readonly #url: ServerUrl;
   readonly #tls: TlsOptions;
+  readonly #sentinels: Sentinels | undefined;
   /** The open connections, by `host:port`. */
   readonly #remotes = new Map<string, Remote>();
   /** Serialises requests, because a connection handles only one at a time. */
@@ -33,7 +48,9 @@ export class LockServer {
   #hasLostConnection = false;
   #isClosed = false;
 
-  constructor(url: ServerUrl, tls: TlsOptions) {
+  /** @param sentinels finds the server, in which case the address in `url` is ignored */
+  constructor(url: ServerUrl, tls: TlsOptions, sentinels?: Sentinels) {
+    this.#sentinels = sentinels;
     this.#url = url;
     this.#tls = tls;
     this.instance = {
@@ -57,36 +74,57 @@ export class LockServer {
    * @throws Error if the connection fails or the reply is an error
    */
   call(words: readonly string[], node = this.#url.shown): Promise<unknown> {
-    const reply = this.#queue.then(() => this.#follow(words, node));
-    this.#queue = reply.catch(() => {});
-    return reply;
+    return this.#enqueue(() => this.#follow(words, node));
+  }
+
+  /** Like `call`, for a pipeline. A command that gets an error reply has a ServerError as its result. */
+  callAll(requests: readonly (readonly string[])[], node = this.#url.shown): Promise<readonly unknown[]> {
+    return this.#enqueue(async () => {
+      const results: unknown[] = [];
+      for (const [index, reply] of (requests.length === 0
+        ? []
+        : await this.#send(requests, node)
+      ).entries()) {
+        if (!(reply instanceof ErrorReply)) results.push(plain(reply));
+        else if (REDIRECTION.test(reply.text)) results.push(await this.#follow(requests[index] ?? [], node));
+        else results.push(new ServerError(reply));
+      }
+      return results;
+    });
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#sentinels?.close();
     for (const remote of this.#remotes.values()) remote.close();
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => {});
+    return result;
   }
 
   async #follow(words: readonly string[], first: string): Promise<unknown> {
     let node = first;
     for (let redirections = 0; ; redirections++) {
-      const reply = await this.#send(words, node);
+      const [reply = null] = await this.#send([words], node);
       if (!(reply instanceof ErrorReply)) return plain(reply);
-      const [, kind, target = ''] = /^(MOVED|ASK) \d+ (\S+)/.exec(reply.text) ?? [];
-      if (kind === undefined || redirections === MAX_REDIRECTIONS) throw new Error(toText(reply.text));
+      const [, kind, target = ''] = REDIRECTION.exec(reply.text) ?? [];
+      if (kind === undefined || redirections === MAX_REDIRECTIONS) throw new ServerError(reply);
       node = target;
-      if (kind === 'ASK') await this.#send(['ASKING'], node);
+      if (kind === 'ASK') await this.#send([['ASKING']], node);
     }
   }
 
-  async #send(words: readonly string[], node: string): Promise<Reply> {
+  async #send(requests: readonly (readonly string[])[], node: string): Promise<readonly Reply[]> {
     if (this.#isClosed) throw new Error('the connection is closed');
     const stalled = new AbortController();
     const timer = setTimeout(() => stalled.abort(), TIMEOUT_MS);
     try {
       const remote = await this.#remoteOf(node, stalled.signal);
       stalled.signal.addEventListener('abort', () => remote.close());
-      return await remote.call(words.map(fromText));
+      return await remote.callAll(requests.map((words) => words.map(fromText)));
     } catch (error) {
       throw stalled.signal.aborted ? new Error(`${node} did not answer within ${TIMEOUT_MS} ms`) : error;
     } finally {
@@ -98,7 +136,8 @@ export class LockServer {
     const known = this.#remotes.get(node);
     if (known?.isOpen() === true) return known;
     this.#hasLostConnection ||= known !== undefined;
-    const remote = await connect(this.#urlOf(node), this.#tls, signal);
+    const remote = await (this.#sentinels?.connectToMaster(signal) ??
+      connect(this.#urlOf(node), this.#tls, signal));
     this.#remotes.set(node, remote);
     if (node === this.#url.shown) remote.onClose(() => this.#reconnectSoon());
     if (this.#isClosed) remote.close();
@@ -134,8 +173,13 @@ export class LockServer {
 /** @throws Error for an invalid URL */
 export function serversOf(options: ServerOptions): readonly LockServer[] {
   const urls = options.url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
-  const use = { option: '--url', authWarning: options.url !== undefined };
-  return urls.map((url) => new LockServer(serverOf(url, use), options));
+  const use = { option: '--url', authWarning: options.authWarning && options.url !== undefined };
+  return urls.map((url) => {
+    const group = parseSentinelUrl(url);
+    if (group === undefined) return new LockServer(serverOf(url, use), options);
+    const master = { ...serverOf(group.masterUrl, use), shown: group.name };
+    return new LockServer(master, options, new Sentinels(group, master, options));
+  });
 }
 
 function plain(reply: Reply): unknown {

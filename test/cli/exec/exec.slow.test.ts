@@ -81,7 +81,6 @@ it.each([
   ['--replicas 1 -- true', '--replicas requires --cluster or --sentinel'],
   ['--cluster --databases 2 -- true', '--databases only applies to independent servers'],
   ['--config maxmemroy=1 -- true', "no setting 'maxmemroy'"],
-  ['--cluster -- no-such-command', 'cannot run no-such-command'],
 ])('rejects %s', async (words, message) => {
   const ended = await cli.run(['exec', ...words.split(' ')]);
   expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
@@ -93,4 +92,12 @@ it.each([[[]], [['--cluster']]])("points Upstash's variables at a local server w
     console.log(await require('@vercel/kv').kv.get('key'), new URL(env.UPSTASH_REDIS_REST_URL).hostname)`;
   const real = { UPSTASH_REDIS_REST_URL: 'http://localhost:1' };
   expect((await cli.run(['exec', ...options, ...node(body)], '', real)).stdout).toBe('value 127.0.0.1\n');
+});
+
+it.each([
+  ['no-such-command', 127],
+  ['./package.json', 126],
+])('exits like a shell if it cannot run %s', async (command, code) => {
+  const stderr = expect.stringContaining(`cannot run ${command}`);
+  expect(await cli.run(['exec', '--cluster', '--', command])).toMatchObject({ code, stderr });
 });

@@ -1,7 +1,8 @@
 /** `tidelock lock` and `tidelock locks` as users run them. */
-import { afterAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { Cluster } from '../../../src/group/cluster.ts';
+import { ReplicaSet } from '../../../src/group/replica-set.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -22,10 +23,21 @@ const node = (code: string) => ['--', process.execPath, '-e', code];
 const lock = (...words: string[]) => ['lock', 'job', '--url', url, ...words];
 const FOREVER = 'console.log("started"); setInterval(() => {}, 1000)';
 
-it('waits for the lock, passes on the token and the exit code, and releases', async () => {
-  const held = await locks.acquire('job', 60_000);
-  expect(await cli.run(lock('--no-wait', ...node('console.log(1)')))).toMatchObject({ code: 75, stdout: '' });
+it('says whom it waits for, passes on the token and the exit code, and releases', async () => {
+  const held = await locks.acquire('job', { ttlMs: 60_000, label: 'web-7' });
+  const stderr = expect.stringContaining('held by web-7');
+  expect(await cli.run(lock('--no-wait', ...node('console.log(1)')))).toEqual({
+    code: 75,
+    stdout: '',
+    stderr,
+  });
   const running = cli.start(lock(...node('console.log(process.env.TIDELOCK_TOKEN); process.exit(7)')));
+  const cancelled = cli.start(lock(...node('console.log(1)')));
+  await until('both to wait', () =>
+    [running, cancelled].every(({ process }) => process.stderr?.readableDidRead),
+  );
+  cancelled.process.kill('SIGTERM');
+  expect(await cancelled.ended()).toEqual({ code: null, stdout: '', stderr });
   await held.release();
   const { code, stdout } = await running.ended();
   expect([code, Number(stdout) > held.token, await locks.inspect('job')]).toEqual([7, true, undefined]);
@@ -62,6 +74,10 @@ it('explains bad input and an outage, and leaves no lock', async () => {
   const dead = `redis://127.0.0.1:${await freePort()}`;
   for (const [words, code, message] of [
     [lock('--', 'no-such-command'), 127, 'cannot run no-such-command'],
+    [lock('--', './package.json'), 126, 'cannot run ./package.json: permission denied'],
+    [lock('rsync', '-n', 'a', 'b'), 1, "'-n' could be meant for tidelock or for rsync"],
+    [lock('npm', 'test', '--', '-t'), 1, "'--' could be meant for tidelock or for npm"],
+    [['locks', '--url', 'redis+sentinel://host'], 1, 'invalid Sentinel URL'],
     [lock('--ttl', 'soon', '--', 'true'), 1, 'Expected a duration'],
     [lock('--ttl', '0', '--', 'true'), 1, 'ttlMs must be from 5'],
     [['lock', 'job', '--url', dead, '-n', '--', 'true'], 69, 'cannot connect to 127.0.0.1'],
@@ -69,6 +85,14 @@ it('explains bad input and an outage, and leaves no lock', async () => {
   ] as const)
     expect(await cli.run(words)).toMatchObject({ code, stderr: expect.stringContaining(message) });
   expect(await locks.inspect('job')).toBeUndefined();
+});
+
+it.each([
+  ['lock job -n -- echo -e -n --url --', '--url --'],
+  ['lock -n -- job echo -n --url', '--url'],
+  ['lock job -n echo a --help -x', 'a --help -x\n'],
+])('gives the command its own options in: %s', async (line, stdout) => {
+  expect(await cli.run(line.split(' '), '', { REDIS_URL: url })).toEqual({ code: 0, stdout, stderr: '' });
 });
 
 it('lists locks of every kind, prints labels as text, and writes nothing', async () => {
@@ -95,6 +119,28 @@ it('lists locks of every kind, prints labels as text, and writes nothing', async
   stop();
 });
 
+it('shows a read-only user the same holders as inspect, and the schedules', async () => {
+  engine.call('ACL', 'SETUSER', 'viewer', 'on', '>secret', '~lock:*', '+@read');
+  const viewer = ['locks', '--no-auth-warning', '--url', url.replace('//', '//viewer:secret@')];
+  await locks.acquire('book', { shared: true, label: 'last', ttlMs: 600_000 });
+  await locks.acquire('book', { shared: true, label: 'first', ttlMs: 300_000 });
+  await locks.acquire('mutex', 600_000);
+  await locks.runOnce('report', { periodMs: 3_600_000 }, () => {});
+  const dueAtMs = Number(engine.call('GET', 'lock:due:{report}'));
+  const holders = ['book', 'mutex'].map(async (name) => ({
+    name,
+    ...(await locks.inspect(name)),
+    remainingMs: expect.closeTo(600_000, -5),
+  }));
+  expect(JSON.parse((await cli.run([...viewer, '--json'])).stdout)).toEqual(await Promise.all(holders));
+  const schedules = await cli.run([...viewer, '--json', '--schedules']);
+  expect(JSON.parse(schedules.stdout)).toEqual([{ name: 'report', dueAtMs }]);
+  expect(await cli.run(viewer)).toMatchObject({
+    stdout: expect.stringContaining(`\n\nJOB     NEXT DUE\nreport  ${new Date(dueAtMs).toISOString()}\n`),
+    stderr: '',
+  });
+});
+
 it('works on a cluster, and on a quorum', async () => {
   const cluster = await Cluster.start();
   const others = [new Engine(), new Engine(), new Engine()];
@@ -110,7 +156,32 @@ it('works on a cluster, and on a quorum', async () => {
         stdout: expect.stringMatching(/^a +me +\d+/m),
       });
     }
+    const { engine: node, port } = cluster.masterOf(0);
+    node.call('ACL', 'SETUSER', 'viewer', 'on', '>secret', '~*', '+@read');
+    expect(await cli.run(['locks', '--url', `redis://viewer:secret@127.0.0.1:${port}`])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('also needs +cluster|slots'),
+    });
   } finally {
     await Promise.all([cluster, ...others].map((each) => each.close()));
   }
+});
+
+it('finds the master through Sentinel, and keeps its lock in a failover', async () => {
+  const group = await ReplicaSet.start({ replicas: 1, sentinels: 1 });
+  onTestFinished(() => group.close());
+  const hosts = [await freePort(), ...group.sentinels.map(({ port }) => port)].map(
+    (port) => `127.0.0.1:${port}`,
+  );
+  const env = { REDIS_URL: `redis+sentinel://${hosts.join(',')}/mymaster` };
+  const running = cli.start(['lock', 'job', '--label', 'me', ...node(FOREVER)], '', env);
+  await running.printed(/started/);
+  await group.failover();
+  group.master.engine.call('CONFIG', 'RESETSTAT');
+  await until('a renewal on the new master', () =>
+    String(group.master.engine.call('INFO', 'commandstats')).includes('cmdstat_evalsha'),
+  );
+  expect((await cli.run(['locks'], '', env)).stdout).toMatch(/^job +me +\d+/m);
+  running.process.kill('SIGTERM');
+  expect((await running.ended()).code).toBe(143);
 });

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { quotedForWindows, runCommand } from '../../../src/cli/terminal/run-command.ts';
+import { runCommand } from '../../../src/cli/terminal/run-command.ts';
+import { quotedForWindows } from '../../../src/cli/terminal/start-command.ts';
 
 it('a command has its words as they were given, and the variables', async () => {
   const program =

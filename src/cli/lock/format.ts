@@ -1,0 +1,25 @@
+/** Formats lock names and holders for the terminal. They come from other clients, so they may contain anything. */
+import type { LockHolder } from '../../redlock/job/inspect.ts';
+
+export function describeHolder({ label, readers }: LockHolder): string {
+  const name = printable(label) || '-';
+  return readers === 0 ? name : `${name} (${readers} ${readers === 1 ? 'reader' : 'readers'})`;
+}
+
+/** Aligns rows of cells in columns. */
+export function formatTable(rows: readonly (readonly string[])[]): string {
+  const widths = (rows[0] ?? [])
+    .slice(0, -1)
+    .map((_, column) => rows.reduce((most, cells) => Math.max(most, cells[column]?.length ?? 0), 0));
+  return rows
+    .map((cells) => cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))
+    .join('\n');
+}
+
+/** Escapes the characters that a terminal would act on. */
+export function printable(text: string): string {
+  return text.replace(
+    /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}

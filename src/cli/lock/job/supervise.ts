@@ -1,0 +1,137 @@
+/**
+ * Runs a job under a lock that is already held. This process renews the lock, and reports each renewal to the watchdog,
+ * which stops the job before the lock can expire. If either process dies, the other kills the job.
+ */
+import { randomUUID } from 'node:crypto';
+import { closeSync, constants, openSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Lock } from '../../../redlock/lock.ts';
+import { forwardSignals, onSignals } from '../../terminal/signal.ts';
+import { startCommand } from '../../terminal/start-command.ts';
+import { Job, jobEnvironment, ownSession } from './job.ts';
+import type { Watchdog } from './watchdog.ts';
+import { callAfter } from './watchdog-process.ts';
+
+export interface Supervision {
+  readonly lock: Lock;
+  readonly ttlMs: number;
+  readonly watchdog: Watchdog;
+  readonly maxHoldMs: number | undefined;
+  readonly leavesBackground: boolean;
+  /** Called if the command has exited, but the job is still running a second later. */
+  readonly onBackground: (pids: readonly number[]) => void;
+}
+
+/** The job didn't run to its end under the lock. */
+export class JobStopped extends Error {}
+
+/** The lock is renewed this early and often so that a short outage of Redis doesn't stop the job. */
+const RENEW_AFTER_SHARE = 0.1;
+const MAX_RENEWAL_INTERVAL_MS = 1_000;
+/** The job gets SIGTERM when this share of the TTL is left. */
+const STOP_AT_SHARE = 0.2;
+const MAX_STOP_LEAD_MS = 5_000;
+/** The job gets SIGKILL when this share of the TTL is left, because finding its processes takes time. */
+const KILL_AT_SHARE = 0.05;
+const MAX_KILL_LEAD_MS = 500;
+const REPORT_BACKGROUND_AFTER_MS = 1_000;
+/** These signals have a meaning only for the command itself, and would kill most of its children. */
+const USER_SIGNALS: readonly NodeJS.Signals[] = process.platform === 'win32' ? [] : ['SIGUSR1', 'SIGUSR2'];
+
+/**
+ * Resolves to the command's exit code, once the job has exited.
+ * @throws JobStopped, CommandNotStarted, or LockLost if the lock expired before the command could start
+ */
+export async function supervise(words: readonly string[], supervision: Supervision): Promise<number> {
+  const { lock, watchdog, maxHoldMs } = supervision;
+  const subject = `the lock on ${lock.resources.join(', ')}`;
+  const done = new AbortController();
+  let reason: string | undefined;
+  const stop = (why: string): void => {
+    reason ??= why;
+    watchdog.send({ kind: 'stop' });
+  };
+  const onLoss = (): void => {
+    // The watchdog's timers may be late if the machine has slept.
+    if (lock.error?.reason === 'expired') reportLease(supervision);
+    stop(lock.error?.message ?? `${subject} was lost`);
+  };
+  lock.ensureValid();
+  lock.signal.addEventListener('abort', onLoss, { signal: done.signal });
+  void renew(supervision, done.signal);
+  if (maxHoldMs !== undefined)
+    done.signal.onabort = callAfter(Date.now(), maxHoldMs, () =>
+      stop(`${subject} has reached its --max-hold`),
+    );
+  try {
+    const code = await runJob(words, supervision);
+    const outcome = await watchdog.finish();
+    if (outcome === 'died') throw new JobStopped('the watchdog process died, so the command was killed');
+    if (outcome === 'dismissed' && lock.isHeld) return code;
+    if (outcome === 'dismissed') throw new JobStopped(`${lock.error?.message}, and the command has exited`);
+    throw new JobStopped(
+      `${reason ?? `${subject} could not be renewed in time`}, so the command was stopped`,
+    );
+  } finally {
+    done.abort();
+  }
+}
+
+async function runJob(words: readonly string[], supervision: Supervision): Promise<number> {
+  const { lock, watchdog, leavesBackground, onBackground } = supervision;
+  const id = randomUUID();
+  // The ID is enough to find the command, in case this process is killed before it can report the process ID.
+  watchdog.send({ kind: 'job', identity: { id } });
+  const detached = process.platform !== 'win32' && !hasTerminal();
+  const environment = { TIDELOCK_TOKEN: String(lock.token), ...jobEnvironment(id) };
+  const { child, exited } = startCommand(words, environment, { stdio: 'inherit', detached });
+  const { pid } = child;
+  if (pid === undefined) return exited;
+  const job = new Job({ id, pid, session: detached ? pid : ownSession() });
+  watchdog.send({ kind: 'job', identity: job.identity });
+  void watchdog.exited.then((outcome) => outcome === 'died' && job.kill());
+  const stopForwarding = forwardSignals(child, (signal) => job.signal(signal), !detached);
+  const stopUserSignals = onSignals(USER_SIGNALS, (signal) => child.kill(signal));
+  const code = await exited;
+  if (!leavesBackground) {
+    const timer = setTimeout(() => onBackground(job.pids()), REPORT_BACKGROUND_AFTER_MS);
+    await job.exited();
+    clearTimeout(timer);
+  }
+  stopForwarding();
+  stopUserSignals();
+  return code;
+}
+
+/** Renews the lock until it is lost or `signal` aborts. */
+async function renew(supervision: Supervision, signal: AbortSignal): Promise<void> {
+  const { lock, ttlMs } = supervision;
+  while (lock.isHeld && !signal.aborted) {
+    reportLease(supervision);
+    // After a failure, try again. The lock's signal reports a loss, and the watchdog enforces the deadline.
+    await sleep(Math.min(ttlMs * RENEW_AFTER_SHARE, MAX_RENEWAL_INTERVAL_MS), undefined, { signal })
+      .then(() => lock.extend({ signal }))
+      .catch(() => {});
+  }
+}
+
+function reportLease({ lock, ttlMs, watchdog }: Supervision): void {
+  const sentAtMs = Date.now();
+  const { remainingMs } = lock;
+  watchdog.send({
+    kind: 'lease',
+    sentAtMs,
+    stopMs: remainingMs - Math.min(ttlMs * STOP_AT_SHARE, MAX_STOP_LEAD_MS),
+    killMs: remainingMs - Math.min(ttlMs * KILL_AT_SHARE, MAX_KILL_LEAD_MS),
+  });
+}
+
+/** Whether this process has a controlling terminal. It may have one although all of its streams are redirected. */
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK));
+    return true;
+  } catch {
+    return false;
+  }
+}

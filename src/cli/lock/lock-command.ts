@@ -1,0 +1,33 @@
+/** Splits the arguments of `tidelock lock`, whose options may come before or after the lock's name. */
+import { Command, type ParseOptionsResult } from 'commander';
+
+/** Needs `passThroughOptions()`, which makes commander stop at the first operand. */
+export class LockCommand extends Command {
+  override parseOptions(args: string[]): ParseOptionsResult {
+    const first = super.parseOptions(args);
+    const [name, ...rest] = first.operands;
+    if (name === undefined || isAfterSeparator(args, first.operands)) return first;
+    const { operands, unknown } = super.parseOptions(rest);
+    if (!isAfterSeparator(rest, operands)) this.#refuseOwnOptions(operands);
+    return { operands: [name, ...operands], unknown };
+  }
+
+  /**
+   * Without `--`, an option such as `-n` could be meant for either program, and a wrong guess is harmful both ways:
+   * rsync would lose its dry run, or the lock would be taken on another server.
+   */
+  #refuseOwnOptions([command, ...args]: readonly string[]): void {
+    const isOwn = (word: string) =>
+      word === '--' ||
+      this.options.some(({ long, short }) => word.split('=')[0] === long || word.slice(0, 2) === short);
+    const word = args.find(isOwn);
+    if (word !== undefined)
+      this.error(
+        `error: '${word.split('=')[0]}' could be meant for tidelock or for ${command}. Put tidelock's options first, then --, then the command.`,
+      );
+  }
+}
+
+function isAfterSeparator(args: readonly string[], operands: readonly string[]): boolean {
+  return args.at(-operands.length - 1) === '--';
+}

@@ -1,0 +1,155 @@
+/**
+ * Reads the locks and schedules of one server or cluster. It uses plain commands instead of peek.lua, because a
+ * read-only user (`+@read`) may not run scripts.
+ */
+import { reasonOf } from '../../base/system-error.ts';
+import { keysOf, parseLockKey } from '../../redlock/instance/key.ts';
+import { labelIn, type Sighting } from '../../redlock/job/inspect.ts';
+import { permitKeysOf } from '../../redlock/kind/semaphore.ts';
+import { type LockServer, ServerError } from './server.ts';
+
+export interface ServerContents {
+  /** The locks, by key. */
+  readonly locks: Map<string, Sighting>;
+  /** The time at which each `runOnce` job is next due, by name. */
+  readonly schedules: Map<string, number>;
+}
+
+/** A standalone server, or one master of a cluster. */
+interface Node {
+  readonly server: LockServer;
+  readonly address: string | undefined;
+  readonly prefix: string;
+}
+
+const KEYS_PER_SCAN = 1_000;
+/** The member of a read lock that stands for a waiting writer. */
+const WAITING_WRITER = '!';
+
+/** @throws Error that says why the server can't be read */
+export async function readServer(server: LockServer, prefix: string): Promise<ServerContents> {
+  const contents: ServerContents = { locks: new Map(), schedules: new Map() };
+  for (const address of await mastersOf(server, prefix)) {
+    const node = { server, address, prefix };
+    let cursor = '0';
+    do {
+      const [next, keys] = await scan(node, cursor);
+      for (const [key, sighting] of await readLocks(node, keys)) contents.locks.set(key, sighting);
+      for (const [name, dueAtMs] of await readSchedules(node, keys)) contents.schedules.set(name, dueAtMs);
+      cursor = next;
+    } while (cursor !== '0');
+  }
+  return contents;
+}
+
+/** Returns the addresses of a cluster's masters, or `[undefined]` for a standalone server. */
+async function mastersOf(server: LockServer, prefix: string): Promise<readonly (string | undefined)[]> {
+  // These keys are in different slots. A read-only user has no other way to recognise a cluster.
+  const [probe] = await server.callAll([['MGET', `${prefix}{a}`, `${prefix}{b}`]]);
+  const ranges = (await server.call(['CLUSTER', 'SLOTS']).catch((error: unknown) => {
+    if (!(probe instanceof ServerError && probe.code === 'CROSSSLOT')) return [];
+    if (!(error instanceof ServerError && error.code === 'NOPERM')) return [];
+    throw new Error(`${server.instance.name} is a cluster, so this user also needs +cluster|slots`);
+  })) as [number, number, [string | null, number]][];
+  const masters = new Set(ranges.map(([, , [host, port]]) => `${host ?? ''}:${port}`));
+  return masters.size === 0 ? [undefined] : [...masters];
+}
+
+async function scan({ server, address, prefix }: Node, cursor: string): Promise<[string, string[]]> {
+  // After the prefix, a key continues with `{`, `:`, `;`, `permit` or `due`. This excludes counters and tombstones.
+  const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;pd]*`;
+  const words = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_SCAN)];
+  return (await server.call(words, address).catch((error: unknown) => {
+    // The server has just answered MGET. Proxies reply to an unsupported command with ERR, or close the connection.
+    const mayBeProxy = cursor === '0' && (!(error instanceof ServerError) || error.code === 'ERR');
+    const advice = mayBeProxy ? `. ${PROXY_ADVICE}` : '';
+    throw new Error(`SCAN failed on ${address ?? server.instance.name}: ${reasonOf(error)}${advice}`);
+  })) as [string, string[]];
+}
+
+const PROXY_ADVICE =
+  "A sharding proxy, such as twemproxy or Envoy, can't list keys. If this is one, run tidelock locks once for each server behind it.";
+
+async function readLocks(node: Node, found: readonly string[]): Promise<readonly [string, Sighting][]> {
+  const { prefix } = node;
+  const keys = found.flatMap((key) => {
+    const lock = parseLockKey(prefix, key);
+    if (lock === undefined) return [];
+    return lock.slot === undefined ? keysOf(prefix, lock.name) : permitKeysOf(prefix, lock.name, lock.slot);
+  });
+  const values = await readEach<(string | null)[]>(
+    node,
+    keys.map(({ lock, counter }) => ['MGET', lock, counter]),
+  );
+  const ttls = await readEach<number>(
+    node,
+    keys.map(({ lock }) => ['PTTL', lock]),
+  );
+  // MGET returns nil for a read lock, which is a sorted set.
+  const shared = keys.filter((_, index) => values[index]?.[0] === null);
+  const members = await readEach<string[]>(
+    node,
+    shared.map(({ lock }) => ['ZRANGE', lock, '0', '-1', 'WITHSCORES']),
+  );
+  const nowMs = shared.length === 0 ? 0 : await timeOf(node);
+  return keys.map((each, index) => {
+    const [holder, counter] = values[index] ?? [];
+    return [
+      each.lock,
+      typeof holder === 'string'
+        ? exclusiveHolder(holder, Number(ttls[index]))
+        : sharedHolder(members[shared.indexOf(each)] ?? [], Number(counter), nowMs),
+    ];
+  });
+}
+
+function exclusiveHolder(holder: string, ttlMs: number): Sighting {
+  const [, value = '-', token] = /^(\S+)\|(\d+)$/.exec(holder) ?? [];
+  // Token 0 marks a lock that is reserved for a waiter, and a TTL of -2 a key that no longer exists.
+  if (token === '0' || ttlMs === -2) return 'free';
+  const remainingMs = ttlMs < 0 ? Number.POSITIVE_INFINITY : ttlMs;
+  return { value, label: labelIn(value), token: Number(token ?? 0), remainingMs, readers: 0 };
+}
+
+/** @param members the readers' values, each followed by its deadline, in ascending order */
+function sharedHolder(members: readonly string[], token: number, nowMs: number): Sighting {
+  const readers = members
+    .map((value, index) => ({ value, remainingMs: Number(members[index + 1]) - nowMs }))
+    .filter(
+      ({ value, remainingMs }, index) => index % 2 === 0 && value !== WAITING_WRITER && remainingMs > 0,
+    );
+  const last = readers.at(-1);
+  return last === undefined
+    ? 'free'
+    : { ...last, label: labelIn(last.value), token, readers: readers.length };
+}
+
+async function readSchedules(node: Node, found: readonly string[]): Promise<readonly [string, number][]> {
+  const prefix = `${node.prefix}due:`;
+  const jobs = found.flatMap((key) => parseLockKey(prefix, key) ?? []);
+  const times = await readEach<string | null>(
+    node,
+    jobs.map(({ name }) => ['GET', keysOf(prefix, name).lock]),
+  );
+  return jobs.flatMap(({ name }, index) =>
+    /^\d{1,15}$/.test(times[index] ?? '') ? [[name, Number(times[index])]] : [],
+  );
+}
+
+/** Runs a pipeline. The result is undefined for a key of another type. */
+async function readEach<T>(
+  { server, address }: Node,
+  requests: readonly (readonly string[])[],
+): Promise<readonly (T | undefined)[]> {
+  return (await server.callAll(requests, address)).map((result) => {
+    if (!(result instanceof ServerError)) return result as T;
+    if (result.code === 'WRONGTYPE') return undefined;
+    throw result;
+  });
+}
+
+/** Returns the server's time, or the local time if this user may not call TIME. */
+async function timeOf({ server, address }: Node): Promise<number> {
+  const [time] = await server.callAll([['TIME']], address);
+  return Array.isArray(time) ? Number(time[0]) * 1_000 + Math.floor(Number(time[1]) / 1_000) : Date.now();
+}

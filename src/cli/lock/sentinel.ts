@@ -1,0 +1,135 @@
+/** Finds a master through Redis Sentinel, following https://redis.io/docs/latest/develop/reference/sentinel-clients/. */
+import { fromText } from '../../base/bytes.ts';
+import { ErrorReply } from '../../base/reply.ts';
+import { reasonOf } from '../../base/system-error.ts';
+import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
+import { parseServerUrl, type ServerUrl } from '../data/server-url.ts';
+import { decoded } from '../terminal/redaction.ts';
+
+export interface SentinelGroup {
+  readonly name: string;
+  readonly sentinels: readonly ServerUrl[];
+  /** A URL with the scheme, credentials and database of the master, but without a host. */
+  readonly masterUrl: string;
+}
+
+const DEFAULT_PORT = 26379;
+/** A sentinel that doesn't answer within this time is skipped. */
+const TIMEOUT_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
+
+/** Returns undefined for any other kind of URL. @throws Error if the URL is malformed */
+export function parseSentinelUrl(text: string): SentinelGroup | undefined {
+  const [, scheme, credentials = '', place = ''] = /^(rediss?)\+sentinel:\/\/(.*@)?(.*)$/is.exec(text) ?? [];
+  if (scheme === undefined) return undefined;
+  const [, hosts, name, db = ''] = /^([^/,]+(?:,[^/,]+)*)\/([^/?#]+)(\/\d*)?$/.exec(place) ?? [];
+  if (hosts === undefined || name === undefined)
+    throw new Error(
+      'invalid Sentinel URL: expected redis+sentinel://[[user:]password@]host[:port],…/master[/db]',
+    );
+  const sentinels = hosts
+    .split(',')
+    .map((host) => parseServerUrl(`${scheme}://${host}${/:\d+$/.test(host) ? '' : `:${DEFAULT_PORT}`}`));
+  return { name: decoded(name), sentinels, masterUrl: `${scheme}://${credentials}${db}` };
+}
+
+export class Sentinels {
+  readonly #name: string;
+  readonly #master: ServerUrl;
+  readonly #tls: TlsOptions;
+  /** The sentinel that answered last comes first. */
+  #sentinels: readonly ServerUrl[];
+  /** The open connection to each sentinel. */
+  readonly #remotes = new Map<ServerUrl, Remote>();
+  /** The running search, which callers share, because a connection handles one call at a time. */
+  #search: Promise<ServerUrl> | undefined;
+  #isClosed = false;
+
+  /** @param master the credentials and database to use on the master */
+  constructor({ name, sentinels }: SentinelGroup, master: ServerUrl, tls: TlsOptions) {
+    this.#name = name;
+    this.#sentinels = sentinels;
+    this.#master = master;
+    this.#tls = tls;
+  }
+
+  /**
+   * Returns a connection that closes when the sentinels name another master. A replaced master may keep accepting
+   * writes for a while, so waiting for it to close the connection isn't enough.
+   * @throws Error if no sentinel knows the master, or the server isn't a master
+   */
+  async connectToMaster(signal: AbortSignal): Promise<Remote> {
+    const url = await this.#findMaster();
+    signal.throwIfAborted();
+    const remote = await connect(url, this.#tls, signal);
+    const timer = setInterval(async () => {
+      const { shown } = await this.#findMaster().catch(() => url);
+      if (shown !== url.shown) remote.close();
+    }, CHECK_EVERY_MS).unref();
+    remote.onClose(() => clearInterval(timer));
+    // A user who may not call ROLE gets an error reply, and has to trust the sentinel.
+    const role = await remote.call([fromText('ROLE')]);
+    if (!Array.isArray(role) || role[0] === 'master') return remote;
+    remote.close();
+    throw new Error(`the sentinels name ${url.shown} as the master of ${this.#name}, but it is not a master`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const remote of this.#remotes.values()) remote.close();
+  }
+
+  #findMaster(): Promise<ServerUrl> {
+    this.#search ??= this.#askEach().finally(() => {
+      this.#search = undefined;
+    });
+    return this.#search;
+  }
+
+  async #askEach(): Promise<ServerUrl> {
+    const problems: string[] = [];
+    for (const sentinel of this.#sentinels) {
+      try {
+        const master = await this.#ask(sentinel);
+        this.#sentinels = [sentinel, ...this.#sentinels.filter((other) => other !== sentinel)];
+        return master;
+      } catch (error) {
+        problems.push(`${sentinel.shown}: ${reasonOf(error)}`);
+      }
+    }
+    throw new Error(`no sentinel named the master of ${this.#name} (${problems.join('; ')})`);
+  }
+
+  async #ask(sentinel: ServerUrl): Promise<ServerUrl> {
+    const timeout = new AbortController();
+    const timer = setTimeout(() => {
+      timeout.abort();
+      this.#remotes.get(sentinel)?.close();
+    }, TIMEOUT_MS);
+    try {
+      const remote = await this.#remoteOf(sentinel, timeout.signal);
+      const reply = await remote.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', this.#name].map(fromText));
+      if (reply instanceof ErrorReply)
+        throw new Error(reply.text.startsWith('NOAUTH') ? NEEDS_PASSWORD : reply.text);
+      if (!Array.isArray(reply)) throw new Error('it monitors no master with this name');
+      const [host = '', port] = reply.map(String);
+      return { ...this.#master, shown: `${host}:${port}`, address: { host, port: Number(port) } };
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #remoteOf(sentinel: ServerUrl, signal: AbortSignal): Promise<Remote> {
+    const known = this.#remotes.get(sentinel);
+    if (known?.isOpen() === true) return known;
+    if (this.#isClosed) throw new Error('the connection is closed');
+    const password = process.env.TIDELOCK_SENTINEL_AUTH;
+    const remote = await connect(password ? { ...sentinel, password } : sentinel, this.#tls, signal);
+    this.#remotes.set(sentinel, remote);
+    if (!this.#isClosed) return remote;
+    remote.close();
+    throw new Error('the connection is closed');
+  }
+}
+
+const NEEDS_PASSWORD = 'it needs a password; set TIDELOCK_SENTINEL_AUTH';

@@ -1,0 +1,59 @@
+/** Starts a user's command, and reports its outcome with the exit codes of a shell. */
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import { reasonOf } from '../../base/system-error.ts';
+import { exitCodeOf } from './signal.ts';
+
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
+
+export class CommandNotStarted extends Error {
+  readonly exitCode: number;
+
+  constructor(command: string, cause: unknown) {
+    const hint = /\s/.test(command) ? ' (do not put quotes around the whole command)' : '';
+    super(`cannot run ${command}: ${reasonOf(cause)}${hint}`, { cause });
+    const isMissing = command === '' || (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    this.exitCode = isMissing ? NOT_FOUND : NOT_EXECUTABLE;
+  }
+}
+
+/**
+ * Returns the child process, and a promise of its exit code.
+ * @throws CommandNotStarted. Node reports some failures later, and for those the promise rejects instead
+ */
+export function startCommand(
+  [command = '', ...args]: readonly string[],
+  environment: Readonly<Record<string, string>>,
+  options: SpawnOptions,
+): { readonly child: ChildProcess; readonly exited: Promise<number> } {
+  const child = spawnCommand(command, args, { ...options, env: { ...process.env, ...environment } });
+  const exited = new Promise<number>((resolve, reject) => {
+    child.on('error', (error) => reject(new CommandNotStarted(command, error)));
+    child.on('close', (code, signal) => resolve(code ?? exitCodeOf(signal ?? 'SIGKILL')));
+  });
+  return { child, exited };
+}
+
+function spawnCommand(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
+  try {
+    // On Windows, npm and npx are batch files, which need a shell.
+    return process.platform === 'win32'
+      ? spawn([command, ...args].map(quotedForWindows).join(' '), { ...options, shell: true })
+      : spawn(command, args, options);
+  } catch (error) {
+    throw new CommandNotStarted(command, error);
+  }
+}
+
+/**
+ * Quotes an argument for cmd.exe, which receives the whole command as one string. Quotes are doubled, and so are
+ * backslashes that precede a quote.
+ */
+export function quotedForWindows(word: string): string {
+  if (/^[\w@%+=:,./\\-]+$/.test(word)) return word;
+  const inner = word.replace(
+    /(\\*)("|$)/g,
+    (_, slashes: string, quote: string) => slashes + slashes + quote + quote,
+  );
+  return `"${inner}"`;
+}

@@ -1,0 +1,154 @@
+/** The command of `tidelock lock` never outlives its lock, whatever happens to the processes involved. */
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { afterAll, describe, expect, it } from 'vitest';
+import { Engine } from '../../../src/engine/engine.ts';
+import { buildCommandLine, follow, type Running } from '../../support/cli/command-line.ts';
+import { until } from '../../support/until.ts';
+
+const cli = await buildCommandLine();
+const engine = new Engine();
+const { url } = await engine.listen();
+afterAll(() => engine.close());
+
+/** A script that prints its process ID, and only stops for SIGKILL. */
+const STUBBORN = 'trap "" TERM; echo pid $$.; exec sleep 50';
+/** Long enough for a loaded machine, in the tests that wait for a lock to expire. */
+const TTL = '4s';
+
+/** Starts `tidelock lock` as cron would, in its own session. */
+function startLock(name: string, script: string, ...options: string[]): Running {
+  const args = [cli.path, 'lock', name, '--url', url, ...options, '--', 'sh', '-c', script];
+  return follow(spawn(process.execPath, args, { detached: true }), null);
+}
+
+/** Runs a bash script with job control in a pseudo-terminal. In it, `$LOCK` runs `tidelock lock`. */
+function startInTerminal(script: string): Running {
+  const env = {
+    ...process.env,
+    SHELL: '/bin/bash',
+    REDIS_URL: url,
+    LOCK: `${process.execPath} ${cli.path} lock`,
+  };
+  return follow(spawn('script', ['-qec', script, '/dev/null'], { env }), null);
+}
+
+const pidOf = async (running: Running) => Number((await running.printed(/pid (\d+)\./))[1]);
+const isLocked = (name: string) => engine.call('EXISTS', `lock:{${name}}`) === 1;
+
+function stateOf(pid: number): string {
+  try {
+    return /\) (\w)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1] ?? '';
+  } catch {
+    return 'gone';
+  }
+}
+
+const isAlive = (pid: number) => !['gone', 'Z'].includes(stateOf(pid));
+
+async function expectDeadWhenUnlocked(name: string, pid: number): Promise<void> {
+  await until('the lock to be free', () => !isLocked(name));
+  // On a loaded machine, the watchdog may be scheduled late.
+  await until('the command to be dead', () => !isAlive(pid), 2_000);
+}
+
+describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
+  it.each([
+    ['its process group is killed', -1, 'SIGKILL'],
+    ['it dies of a signal that it does not handle', 1, 'SIGALRM'],
+    ['it is frozen', 1, 'SIGSTOP'],
+  ] as const)('has killed the command when the lock expires, if %s', async (_, sign, signal) => {
+    const running = startLock(signal, `sh -c '${STUBBORN}'; :`, '--ttl', TTL);
+    const pid = await pidOf(running);
+    process.kill(sign * Number(running.process.pid), signal);
+    await expectDeadWhenUnlocked(signal, pid);
+    running.process.kill('SIGCONT');
+    expect((await running.ended()).code).toBe(signal === 'SIGSTOP' ? 70 : null);
+  });
+
+  it('sends SIGTERM and then SIGKILL if it cannot renew the lock', async () => {
+    engine.call('ACL', 'SETUSER', 'cut', 'on', '>secret', '~*', '&*', '+@all');
+    const script = 'trap "echo stopping" TERM; echo pid $$.; while :; do sleep 1; done';
+    const args = ['lock', 'cut', '--ttl', TTL, '--', 'sh', '-c', script];
+    const running = cli.start(args, '', { REDIS_URL: url.replace('//', '//cut:secret@') });
+    const pid = await pidOf(running);
+    engine.call('ACL', 'DELUSER', 'cut');
+    await expectDeadWhenUnlocked('cut', pid);
+    expect(await running.ended()).toMatchObject({ code: 70, stdout: expect.stringContaining('stopping') });
+  });
+
+  it('kills the command if the watchdog is killed', async () => {
+    const running = startLock('watchdog', STUBBORN);
+    const pid = await pidOf(running);
+    const main = running.process.pid;
+    const children = readFileSync(`/proc/${main}/task/${main}/children`, 'utf8').trim().split(' ');
+    process.kill(Number(children.find((child) => Number(child) !== pid)), 'SIGKILL');
+    await expectDeadWhenUnlocked('watchdog', pid);
+    expect(await running.ended()).toMatchObject({ code: 70, stderr: expect.stringContaining('watchdog') });
+  });
+
+  it('keeps the lock for background processes, but not for daemons', async () => {
+    const script = 'setsid sleep 50 <&- >&- 2>&- & echo pid $!.; exec 3<&0; env -i cat <&3 & exit 3';
+    const running = startLock('background', script);
+    const daemon = await pidOf(running);
+    await new Promise((resolve) => running.process.stderr?.once('data', resolve));
+    expect(isLocked('background')).toBe(true);
+    running.process.stdin?.end();
+    const stderr = expect.stringContaining('--leave-background');
+    expect(await running.ended()).toMatchObject({ code: 3, stderr });
+    expect([isLocked('background'), isAlive(daemon)]).toEqual([false, true]);
+    process.kill(daemon);
+  });
+
+  it('leaves background processes running with --leave-background', async () => {
+    const running = startLock('leave', 'sleep 50 >&- 2>&- & echo pid $!.', '--leave-background');
+    const pid = await pidOf(running);
+    expect([(await running.ended()).code, isLocked('leave'), isAlive(pid)]).toEqual([0, false, true]);
+    process.kill(pid);
+  });
+
+  it.each([
+    ['SIGTERM', [], 143],
+    ['--max-hold', ['--max-hold', '2s'], 70],
+  ])("keeps the lock while a script's child cleans up after %s", async (name, options, code) => {
+    const worker = 'trap "echo cleaning; read line; exit" TERM; echo pid $$.; while :; do sleep 1; done';
+    const running = startLock(`child${code}`, `sh -c '${worker}'; :`, ...options);
+    const pid = await pidOf(running);
+    if (name === 'SIGTERM') running.process.kill('SIGTERM');
+    await running.printed(/cleaning/);
+    await until('tidelock to report the child', () => running.process.stderr?.readableDidRead === true);
+    expect([isLocked(`child${code}`), isAlive(pid)]).toEqual([true, true]);
+    running.process.stdin?.end();
+    expect((await running.ended()).code).toBe(code);
+  });
+
+  it('passes SIGUSR2 on to the command', async () => {
+    const running = startLock('usr2', 'trap "exit 4" USR2; echo pid $$.; while :; do sleep 0.1; done');
+    await pidOf(running);
+    running.process.kill('SIGUSR2');
+    expect((await running.ended()).code).toBe(4);
+  });
+
+  it('lets the command use the terminal although its input is a pipe, and stops a script on Ctrl+C', async () => {
+    const command = 'echo ready; read word </dev/tty; echo got $word.; exec sleep 50';
+    const running = startInTerminal(`echo | $LOCK tty -- sh -c '${command}'; echo next line`);
+    await running.printed(/ready/);
+    running.process.stdin?.write('hello\n');
+    await running.printed(/got hello\./);
+    running.process.stdin?.write('\x03');
+    expect((await running.ended()).stdout).not.toContain('next line');
+    expect(isLocked('tty')).toBe(false);
+  });
+
+  it('stops a suspended command and its orphans when the lock expires, and not the shell', async () => {
+    const command = '(trap "" TERM TSTP; sleep 50 & echo pid $!.); sleep 50';
+    const lock = `$LOCK suspended --ttl ${TTL} -- sh -c '${command}' </dev/null`;
+    const running = startInTerminal(`set -m; ${lock}; echo prompt; read line; fg >/dev/null; echo code $?.`);
+    const pid = await pidOf(running);
+    running.process.stdin?.write('\x1a');
+    await running.printed(/prompt/);
+    await expectDeadWhenUnlocked('suspended', pid);
+    running.process.stdin?.write('\n');
+    expect((await running.ended()).stdout).toContain('code 70.');
+  });
+});
