@@ -140,12 +140,12 @@ const LOADER =
   'import{createRequire}from"node:module";const require=createRequire(import.meta.url),load=require("./part/loader.cjs");';
 
 /**
- * Like LOADER, for entry points. A bundler may pick this file instead of the `module` export condition and convert it
- * to CommonJS, which has no `import.meta.url`. In that case `require` is the bundler's own, and resolves inside the
- * bundle.
+ * Like LOADER, for entry points. A bundler may pick this file instead of the `module` export condition, as Bun's does.
+ * Then `import.meta.url` is missing or has no loader next to it, and `require` is the bundler's own, which resolves
+ * inside the bundle.
  */
 const ENTRY_LOADER =
-  'import{createRequire}from"node:module";const load=import.meta.url===undefined?require("./part/loader.cjs"):createRequire(import.meta.url)("./part/loader.cjs");';
+  'import{createRequire}from"node:module";let load;try{load=createRequire(import.meta.url)("./part/loader.cjs")}catch(error){if(typeof require!=="function")throw error;load=require("./part/loader.cjs")}';
 
 /** Makes an entry's default export visible to tools that detect CommonJS exports statically. */
 function defaultOf(name: string): string {

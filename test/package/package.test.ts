@@ -72,6 +72,12 @@ describe('the main job runs', () => {
     ['cjs', 'cjs', ''],
     // Without the condition `module`, it finds the files for Node.
     ['cjs', 'node.cjs', '', ['node']],
+    [
+      'esm',
+      'node.mjs',
+      "const require = (await import('node:module')).createRequire(import.meta.url);",
+      ['node'],
+    ],
   ])(
     'in one file made by esbuild as %s (%s), where there are no packages',
     async (format, ending, js, conditions?: string[]) => {
