@@ -31,7 +31,7 @@ export function addLock(program: Command): void {
       '--leave-background',
       'release the lock as soon as the command exits, and leave its background processes running',
     )
-    .option('-q, --quiet', "don't print what tidelock is waiting for");
+    .option('-q, --quiet', 'hide the messages that say what tidelock is waiting for');
   program.addCommand(command);
   addServerOptions(command)
     .addHelpText(
