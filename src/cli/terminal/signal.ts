@@ -37,15 +37,13 @@ export function forwardSignals(
   sharesGroup: boolean,
 ): () => void {
   const hasKeyboard = sharesGroup && [0, 1, 2].some(isatty);
-  let isInterrupted = false;
   const stop = onSignals(STOP_SIGNALS, (signal) => {
-    if (hasKeyboard && KEYBOARD_SIGNALS.has(signal)) isInterrupted ||= signal === 'SIGINT';
-    else send(signal);
+    if (!(hasKeyboard && KEYBOARD_SIGNALS.has(signal))) send(signal);
   });
   return () => {
     stop();
     // After Ctrl+C, bash continues with the next line of a script unless its child has died of the signal.
-    if (isInterrupted && child.signalCode === 'SIGINT') raiseAtExit('SIGINT');
+    if (hasKeyboard && child.signalCode === 'SIGINT') raiseAtExit('SIGINT');
   };
 }
 

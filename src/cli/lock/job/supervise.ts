@@ -2,6 +2,7 @@
  * Runs a job under a lock that is already held. This process renews the lock, and reports each renewal to the watchdog,
  * which stops the job before the lock can expire. If either process dies, the other kills the job.
  */
+import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -84,14 +85,17 @@ async function runJob(words: readonly string[], supervision: Supervision): Promi
   watchdog.send({ kind: 'job', identity: { id } });
   const detached = process.platform !== 'win32' && !hasTerminal();
   const environment = { TIDELOCK_TOKEN: String(lock.token), ...jobEnvironment(id) };
+  // Listen first: the command may already be running when `startCommand` returns, and these signals would kill us.
+  let command: ChildProcess | undefined;
+  const stopUserSignals = onSignals(USER_SIGNALS, (signal) => command?.kill(signal));
   const { child, exited } = startCommand(words, environment, { stdio: 'inherit', detached });
+  command = child;
   const { pid } = child;
   if (pid === undefined) return exited;
   const job = new Job({ id, pid, session: detached ? pid : ownSession() });
   watchdog.send({ kind: 'job', identity: job.identity });
   void watchdog.exited.then((outcome) => outcome === 'died' && job.kill());
   const stopForwarding = forwardSignals(child, (signal) => job.signal(signal), !detached);
-  const stopUserSignals = onSignals(USER_SIGNALS, (signal) => child.kill(signal));
   const code = await exited;
   if (!leavesBackground) {
     const timer = setTimeout(() => onBackground(job.pids()), REPORT_BACKGROUND_AFTER_MS);
