@@ -68,8 +68,9 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
 
   it('sends SIGTERM and then SIGKILL if it cannot renew the lock', async () => {
     engine.call('ACL', 'SETUSER', 'cut', 'on', '>secret', '~*', '&*', '+@all');
-    const script = 'trap "echo stopping" TERM; echo pid $$.; while :; do sleep 1; done';
-    const args = ['lock', 'cut', '--ttl', TTL, '--', 'sh', '-c', script];
+    const script = 'trap "echo stopping" TERM; sleep 50 & echo pid $$.; wait; exec sleep 50';
+    // The command only has 15% of the TTL to react to SIGTERM.
+    const args = ['lock', 'cut', '--ttl', '8s', '--', 'sh', '-c', script];
     const running = cli.start(args, '', { REDIS_URL: url.replace('//', '//cut:secret@') });
     const pid = await pidOf(running);
     engine.call('ACL', 'DELUSER', 'cut');
@@ -91,7 +92,7 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
     const script = 'setsid sleep 50 <&- >&- 2>&- & echo pid $!.; exec 3<&0; env -i cat <&3 & exit 3';
     const running = startLock('background', script);
     const daemon = await pidOf(running);
-    await new Promise((resolve) => running.process.stderr?.once('data', resolve));
+    await until('tidelock to report the child', () => running.process.stderr?.readableDidRead === true);
     expect(isLocked('background')).toBe(true);
     running.process.stdin?.end();
     const stderr = expect.stringContaining('--leave-background');

@@ -23,6 +23,7 @@ export interface JobIdentity {
 interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
+  readonly group: number;
   readonly session: number;
   /** The process ID and the start time, because the ID alone may be reused. */
   readonly key: string;
@@ -61,7 +62,13 @@ export class Job {
   }
 
   signal(signal: NodeJS.Signals): void {
-    for (const pid of this.pids()) sendSignal(pid, signal);
+    const { pid: leader, session } = this.identity;
+    // Signal the command's own process group as a whole, which can't miss a process that is forked meanwhile.
+    const targetOf = (pid: number) =>
+      leader !== undefined && session === leader && (readProcess(String(pid))?.group ?? leader) === leader
+        ? -leader
+        : pid;
+    for (const target of new Set(this.pids().map(targetOf))) sendSignal(target, signal);
   }
 
   /** Kills the job. This includes children in other sessions, such as those of `su`, which can't relay SIGKILL. */
@@ -124,12 +131,18 @@ function listProcesses(): readonly ProcessEntry[] | undefined {
 function readProcess(name: string): ProcessEntry | undefined {
   const stat = readProc(`${name}/stat`);
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state, parent, , session] = fields;
+  const [state, parent, group, session] = fields;
   const [threads, , startTime] = fields.slice(17);
   // A process whose main thread has exited looks like a zombie, although its other threads still run.
   if (stat === '' || (state === 'Z' && Number(threads) <= 1)) return undefined;
   const pid = Number.parseInt(stat, 10);
-  return { pid, parent: Number(parent), session: Number(session), key: `${pid} ${startTime}` };
+  return {
+    pid,
+    parent: Number(parent),
+    group: Number(group),
+    session: Number(session),
+    key: `${pid} ${startTime}`,
+  };
 }
 
 /** Returns an empty string if the process has exited, or belongs to another user. */
