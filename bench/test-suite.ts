@@ -52,11 +52,17 @@ interface Setup {
   readonly wrapper?: readonly string[];
 }
 
+/** js-redis-server has no option for its address, and would listen on every interface. */
+const LOOPBACK_ONLY = `import { Server } from 'node:net';
+  const { listen } = Server.prototype;
+  Server.prototype.listen = function (port) { return listen.call(this, port, '127.0.0.1'); };`;
+
 const JS_REDIS_SERVER: Setup = {
   name: 'js-redis-server, already running',
   config: 'plain',
   serve: () =>
     start(process.execPath, (port) => [
+      `--import=data:text/javascript,${encodeURIComponent(LOOPBACK_ONLY)}`,
       join(directory, 'node_modules/js-redis-server/dist/cli.js'),
       '--port',
       String(port),
@@ -130,7 +136,7 @@ function readReport(path: string): { readonly passed: number; readonly failures:
 /** Returns the table's rows for one runner. */
 async function measure(runner: Runner): Promise<readonly string[]> {
   writeTests(directory, runner, files);
-  // Fill the caches of the runner, tidelock and the file system, as an earlier run of the suite would have.
+  // Warm up the caches of tidelock and the file system. Jest only caches the other files in the first round.
   for (const setup of SETUPS) await runSuite(runner, setup, ['shop-1.test']);
   const results = SETUPS.map((setup) => ({ setup, runs: [] as Times[] }));
   for (let round = 0; round < rounds; round++) {

@@ -35,7 +35,10 @@ async function answers(port: number): Promise<boolean> {
 export async function start(command: string, args: (port: number) => string[]): Promise<ServerProcess> {
   const port = await freePort();
   const child: ChildProcess = spawn(command, args(port), { stdio: 'ignore' });
-  const kill = (): void => void child.kill('SIGKILL');
+  const kill = (): void => {
+    process.off('exit', kill);
+    child.kill('SIGKILL');
+  };
   process.once('exit', kill);
   for (let attempt = 0; attempt < 200; attempt++) {
     if (await answers(port)) return { port, pid: child.pid as number, stop: kill };
