@@ -105,7 +105,7 @@ function sharingText(Command: CommandClass): MakeEvalsha {
  * bytes instead.)
  */
 function encode(sha1: string, keys: readonly string[], args: readonly string[]): Encoded {
-  const words = [sha1, String(keys.length), ...keys, ...args];
+  const words = [sha1, String(keys.length)].concat(keys, args);
   let text = textOf(words, false);
   // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
   // with byte lengths if the result contains other characters.

@@ -46,13 +46,9 @@ export type HeadsBySign = (sign: Sign) => CallHeads;
  * @param record the key of the instance's restart record, which is ignored if the script doesn't need it
  */
 export function wordsOf(request: Request, head: CallHead, record: string): CallWords {
-  const { keys } = request;
-  return {
-    head,
-    keys:
-      head.keys === 'witness' ? [record, witnessKey(record), ...keys] : head.keys ? [record, ...keys] : keys,
-    args: [...head.args, ...request.args],
-  };
+  // `concat` is faster than spreading until V8 has optimised this function, and much quicker to optimise.
+  const first = head.keys === 'witness' ? [record, witnessKey(record)] : head.keys ? [record] : [];
+  return { head, keys: first.concat(request.keys), args: head.args.concat(request.args) };
 }
 
 /** Concatenates a batch of requests, and caches the result for the other instances that get the same batch. */
