@@ -200,20 +200,23 @@ export class Acquisition {
     this.#waiter.rearm();
     const ask = lockKind.ask(nextValue(label));
     const patienceMs = patienceOf(context.settings, isPatient ? undefined : this.#leftMs());
+    const { claim, request, undo } = ask;
+    const { place } = this.#waiter;
+    const asked =
+      ask.asked ?? (place === undefined ? context.firstAsked.of(claim.resources[0]?.lock ?? '') : []);
+    const cancellation = this.#cancellation;
     const terms = {
-      ...ask,
+      claim,
+      request,
       ttlMs,
       minValidityMs,
       givesBack: true,
-      cancellation: this.#cancellation,
+      cancellation,
+      asked,
       patienceMs,
+      undo,
     };
-    const runner =
-      this.#waiter.place?.round(terms) ??
-      new RoundRunner(context, {
-        ...terms,
-        asked: ask.asked ?? context.firstAsked.of(ask.claim.resources[0]?.lock ?? ''),
-      });
+    const runner = place?.round(terms) ?? new RoundRunner(context, terms);
     const describe = () => ({ outcome: runner.round.phase, attempt: this.attempts + 1, token: runner.token });
     await context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
     return runner;

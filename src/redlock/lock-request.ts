@@ -5,6 +5,7 @@ import { wantRequest } from './instance/request.ts';
 import { FairKind } from './kind/fair.ts';
 import { GatherKind } from './kind/gather.ts';
 import { ExclusiveKind, type LockKind, SharedKind } from './kind/lock-kind.ts';
+import { type Retrying, RetryingKind } from './kind/retrying.ts';
 import { PermitKind, slotsOf } from './kind/semaphore.ts';
 import { type LockOptions, resourcesOf, type Terms, termsOf } from './quorum/option.ts';
 import type { QuorumContext } from './quorum/quorum-context.ts';
@@ -18,6 +19,8 @@ export interface LockRequest {
   readonly isTry?: boolean;
   /** Whether the caller is standing for leader, so that a taken lock isn't even a refusal. */
   readonly isCampaign?: boolean;
+  /** Set for a caller of tidelock/node-redlock. */
+  readonly retrying?: Retrying;
 }
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
@@ -58,6 +61,7 @@ export function kindOf(context: QuorumContext, request: LockRequest, nextName: (
   const { ttlMs, permits, isShared, waitMs } = terms;
   const { hints, batchers, settings } = context;
   const given = { keys, ttlMs, hint: () => hints.of(resources) };
+  if (request.retrying !== undefined) return new RetryingKind(given, request.retrying, waitMs > 0);
   if (permits > 0) return new PermitKind(context, given);
   if (isShared) return new SharedKind(given);
   const want = (ms: number) => {

@@ -54,7 +54,7 @@ export interface RoundTerms {
   /** How long to wait for replies that are still needed for a quorum, in milliseconds. */
   readonly patienceMs: number;
   /** The time at which the lease starts. Set it only if the lease starts earlier than this round. */
-  readonly since?: Moment;
+  readonly since?: Moment | undefined;
   /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undo?: Request | undefined;
 }

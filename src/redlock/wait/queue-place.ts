@@ -76,10 +76,10 @@ export class QueuePlace {
   }
 
   /**
-   * Creates a voting round whose request takes or renews the caller's place in the queue. The instances that it asks
+   * Creates a round like `terms`, but whose request takes or renews the caller's place in the queue. The instances that it asks
    * include all those where the previous request is queued.
    */
-  round(terms: Omit<RoundTerms, 'request' | 'asked'>): RoundRunner {
+  round(terms: RoundTerms): RoundRunner {
     const { firstAsked, hints } = this.#context;
     const { keys, ttlMs } = this.#terms;
     const asked = [
@@ -88,7 +88,7 @@ export class QueuePlace {
     this.#releasePrevious();
     this.#previous = this.#last?.runner.claim.value ?? '-';
     this.#forgetGrants();
-    const all = { ...terms, request: this.#request(terms.claim, ttlMs, hints.of([keys.resource])), asked };
+    const all = withRequest(terms, this.#request(terms.claim, ttlMs, hints.of([keys.resource])), asked);
     this.#last = { runner: new RoundRunner(this.#context, all), terms: all };
     return this.#last.runner;
   }
@@ -118,7 +118,7 @@ export class QueuePlace {
     if (!last.runner.isCleanRefusal) return undefined;
     const { verdicts, asked, lease } = last.runner;
     const since = this.#leaseStart(lease.since, Math.min(...same.map(([, { waitedMs }]) => waitedMs)));
-    const runner = new RoundRunner(this.#context, { ...last.terms, asked, since });
+    const runner = new RoundRunner(this.#context, withRequest(last.terms, last.terms.request, asked, since));
     const granted: Vote = { kind: 'granted', token };
     const others = asked.filter((instance) => this.#grants.get(instance)?.token !== token);
     this.#last = { runner, terms: last.terms };
@@ -208,4 +208,15 @@ export class QueuePlace {
       previous: this.#previous,
     });
   }
+}
+
+/** Copies a round's terms field by field. Spreading them is several times slower in code that V8 hasn't optimised. */
+function withRequest(
+  terms: RoundTerms,
+  request: Request,
+  asked: readonly number[],
+  since?: Moment,
+): RoundTerms {
+  const { claim, ttlMs, minValidityMs, givesBack, cancellation, patienceMs, undo } = terms;
+  return { claim, request, ttlMs, minValidityMs, givesBack, cancellation, asked, patienceMs, undo, since };
 }
