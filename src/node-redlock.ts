@@ -10,12 +10,7 @@ import * as locks from './node-redlock/lock.ts';
 import { checkDuration, Operation } from './node-redlock/operation.ts';
 import { type CallbackClient, sharedQuorum } from './node-redlock/plain-quorum.ts';
 import { type RedlockAbortSignal, type RedlockUsingContext, Renewal } from './node-redlock/renewal.ts';
-import {
-  DEFAULT_SETTINGS,
-  type PartialSettings,
-  type Settings,
-  withSettings,
-} from './node-redlock/settings.ts';
+import { type FullSettings, initialSettings, type Settings, withSettings } from './node-redlock/settings.ts';
 
 export {
   type ClientExecutionResult,
@@ -41,6 +36,8 @@ type Routine<T> = (signal: RedlockAbortSignal, context: RedlockUsingContext) => 
 const SCRIPT_NAMES = ['acquireScript', 'extendScript', 'releaseScript', 'lockScript', 'unlockScript'];
 /** `using` requires this much time between acquiring a lock and its first extension. */
 const LEAST_OVER_THRESHOLD_MS = 100;
+/** The unfinished releases of each Redlock. */
+const RELEASES = new WeakMap<object, Set<Promise<unknown>>>();
 
 /**
  * Distributed locks with the API of the `redlock` package. Processes that use that package and processes that use this
@@ -61,7 +58,7 @@ export class Redlock extends EventEmitter {
   /** The clients that you passed. */
   readonly clients: Set<errors.Client>;
   /** The settings, with all defaults filled in. */
-  readonly settings: Settings;
+  readonly settings: FullSettings;
 
   /**
    * @param clients One client for each independent Redis server or cluster.
@@ -69,7 +66,7 @@ export class Redlock extends EventEmitter {
    */
   constructor(
     clients: Iterable<errors.Client | LockClient | CallbackClient>,
-    settings: PartialSettings = {},
+    settings: Settings = {},
     scripts: Scripts = {},
   ) {
     super();
@@ -83,30 +80,41 @@ export class Redlock extends EventEmitter {
       throw new TypeError(
         `${script} isn't supported: fencing tokens and restart detection need tidelock's own scripts`,
       );
-    this.settings = { ...withSettings(DEFAULT_SETTINGS, settings) };
+    this.settings = initialSettings(settings);
+    // Not a field, because the name would clash with the types of subclasses written for redlock 5.
+    Object.assign(this, { servers: [...this.clients] });
   }
 
+  // The overloads for redlock 4 are generic, so that a subclass can override just the signature of redlock 5.
+  /** With a string, this is {@link Redlock.lock}. */
+  acquire<Name extends string, Old extends locks.Lock4 = locks.Lock4>(
+    resource: Name,
+    ttl: number,
+  ): Promise<Old>;
   /**
    * Acquires a lock on all resources or none.
    *
    * @param duration How long the lock lasts, in milliseconds.
    * @throws {@link ExecutionError} if the retries are used up.
    */
-  acquire(resources: readonly string[], duration: number, settings?: PartialSettings): Promise<locks.Lock> {
+  acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<locks.Lock>;
+  acquire(resources: string | readonly string[], duration: number, settings?: Settings): Promise<locks.Lock> {
     // This is how redlock 4 is called.
     if (typeof resources === 'string' || typeof settings === 'function')
       return this.lock(resources, duration, settings as undefined) as Promise<never>;
     return start(this, resources, settings, (operation) => operation.acquire(duration, settings));
   }
 
+  /** Extends a lock of redlock 4, and returns the same lock. */
+  extend<Old extends locks.Lock4>(lock: Old, ttl: number): Promise<Old>;
   /**
    * Extends a lock to `duration` from now, and returns its replacement. A lock is never shortened.
    *
    * @throws {@link ExecutionError} if you no longer hold the lock, or the retries are used up.
    */
-  extend(existing: locks.Lock, duration: number, settings?: PartialSettings): Promise<locks.Lock> {
-    if (existing instanceof locks.Lock4)
-      return existing.extend(duration, settings as undefined) as Promise<never>;
+  extend(existing: locks.Lock, duration: number, settings?: Settings): Promise<locks.Lock>;
+  extend(existing: locks.Lock | locks.Lock4, duration: number, settings?: Settings): Promise<unknown> {
+    if (locks.isLock4(existing)) return locks.extend4(this, existing, duration, settings);
     return start(this, existing.resources, settings ?? existing.settings, (operation) =>
       operation.extend(existing, duration),
     );
@@ -117,9 +125,14 @@ export class Redlock extends EventEmitter {
    *
    * @throws {@link ExecutionError} if the lock had already expired or been released, or Redis doesn't reply.
    */
-  release(lock: locks.Lock, settings?: PartialSettings): Promise<errors.ExecutionResult> {
-    if (lock instanceof locks.Lock4) return this.unlock(lock, settings as undefined) as Promise<never>;
-    return start(this, lock.resources, settings ?? lock.settings, (operation) => operation.release(lock));
+  release(lock: locks.Lock | locks.Lock4, settings?: Settings): Promise<errors.ExecutionResult> {
+    if (locks.isLock4(lock)) return this.unlock(lock, settings as undefined) as Promise<never>;
+    const released = start(this, lock.resources, settings ?? lock.settings, (operation) =>
+      operation.release(lock),
+    );
+    const pending = RELEASES.get(this) ?? new Set();
+    RELEASES.set(this, pending.add(released));
+    return released.finally(() => pending.delete(released));
   }
 
   /**
@@ -131,14 +144,14 @@ export class Redlock extends EventEmitter {
   using<T>(
     resources: readonly string[],
     duration: number,
-    settings: PartialSettings,
+    settings: Settings,
     routine?: Routine<T>,
   ): Promise<T>;
   using<T>(resources: readonly string[], duration: number, routine: Routine<T>): Promise<T>;
   async using<T>(
     resources: readonly string[],
     duration: number,
-    settingsOrRoutine: PartialSettings | Routine<T> | undefined,
+    settingsOrRoutine: Settings | Routine<T> | undefined,
     optionalRoutine?: Routine<T>,
   ): Promise<T> {
     checkDuration(duration);
@@ -172,10 +185,16 @@ export class Redlock extends EventEmitter {
     return result;
   }
 
-  /** Quits all clients. Locks that you still hold stay in Redis until they expire. */
+  /** Finishes any releases, and quits all clients. Locks that you still hold stay in Redis until they expire. */
   quit(callback?: locks.Callback<void>): Promise<void> {
-    const quitAll = async () => void (await Promise.all([...this.clients].map((client) => client.quit?.())));
-    return locks.withCallback(quitAll(), callback);
+    const quitAll = async (): Promise<unknown> => {
+      // Requests are batched, so QUIT could overtake a release that the caller hasn't awaited.
+      const pending = RELEASES.get(this);
+      if (pending?.size) await Promise.allSettled(pending);
+      // redlock 4 resolves to the replies, although the types of all versions say `void`.
+      return Promise.all([...this.clients].map((client) => client.quit?.()));
+    };
+    return locks.withCallback(quitAll() as Promise<void>, callback);
   }
 
   /** Acquires a lock as redlock 4 does. @throws {@link LockError} if the retries are used up. */
@@ -191,21 +210,30 @@ export class Redlock extends EventEmitter {
   lockWithOptions(
     resource: string | readonly string[],
     ttl: number,
-    options: PartialSettings,
+    options: Settings,
     callback?: locks.Callback<locks.Lock4>,
   ): Promise<locks.Lock4> {
     const acquired = locks.asLockError(
       start(this, [resource].flat(), options, (operation) => operation.acquire(Number(ttl), options)),
       (attempts) => `Exceeded ${Math.max(attempts - 1, 0)} attempts to lock the resource "${resource}".`,
     );
-    const wrap = (lock: locks.Lock) =>
-      new locks.Lock4(this, resource as string, lock.value, lock.expiration, lock.attempts.length, lock);
+    const wrap = (lock: locks.Lock) => {
+      const { resources, value, expiration, attempts } = lock;
+      const attemptsRemaining = withSettings(this.settings, options).retryCount - attempts.length;
+      const old = new locks.Lock4(this, [...resources], value, expiration, attempts.length, lock);
+      return Object.assign(old, { attemptsRemaining });
+    };
     return locks.withCallback(acquired.then(wrap), callback);
+  }
+
+  /** Another name for {@link Redlock.lockWithOptions}. */
+  acquireWithOptions(...given: Parameters<Redlock['lockWithOptions']>): Promise<locks.Lock4> {
+    return this.lockWithOptions(...given);
   }
 
   /** Releases a lock as redlock 4 does. @throws {@link LockError} if it had already expired or been released. */
   unlock(lock: locks.Lock | locks.Lock4, callback?: locks.Callback<void>): Promise<void> {
-    const current = lock instanceof locks.Lock4 ? lock.lock : lock;
+    const current = locks.isLock4(lock) ? locks.innerOf(this, lock) : lock;
     const released = locks.asLockError(
       this.release(current),
       () => `Unable to fully release the lock on resource "${current.resources}".`,
@@ -224,7 +252,7 @@ export class Redlock extends EventEmitter {
 function start<T>(
   redlock: Redlock,
   resources: readonly string[],
-  given: PartialSettings | undefined,
+  given: Settings | undefined,
   run: (operation: Operation) => Promise<T>,
 ): Promise<T> {
   try {
@@ -236,14 +264,19 @@ function start<T>(
   }
 }
 
+// In the bundled declarations, `type LockError = errors.LockError` would lose its qualifier and refer to itself.
+type OldError = errors.LockError;
+type OldErrorClass = typeof errors.LockError;
+type OldCallback<T> = locks.Callback<T>;
+
 /** The names that redlock 4 has on its class. */
 export declare namespace Redlock {
   type Lock = locks.Lock4;
   const Lock: typeof locks.Lock4;
-  type LockError = errors.LockError;
-  const LockError: typeof errors.LockError;
-  type Options = PartialSettings;
-  type Callback<T> = locks.Callback<T>;
+  type LockError = OldError;
+  const LockError: OldErrorClass;
+  type Options = Settings;
+  type Callback<T> = OldCallback<T>;
   type CompatibleRedisClient = CallbackClient;
 }
 

@@ -1,5 +1,6 @@
 /** The `Lock` classes of redlock 5 and 4, as handles on a lock of tidelock. */
 import type { EventEmitter } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import {
   type Client,
@@ -8,7 +9,7 @@ import {
   type ExecutionStats,
   LockError,
 } from './error.ts';
-import type { PartialSettings, Settings } from './settings.ts';
+import type { FullSettings, Settings } from './settings.ts';
 
 /** A callback in the style of Node, which redlock 4 accepts besides returning a promise. */
 export type Callback<T> = (error: Error | null, value?: T) => void;
@@ -16,10 +17,10 @@ export type Callback<T> = (error: Error | null, value?: T) => void;
 /** The `Redlock` that a lock belongs to. */
 export interface LockOwner extends EventEmitter {
   readonly clients: Set<Client>;
-  readonly settings: Settings;
-  acquire(resources: readonly string[], duration: number, settings?: PartialSettings): Promise<Lock>;
-  extend(existing: Lock, duration: number, settings?: PartialSettings): Promise<Lock>;
-  release(lock: Lock, settings?: PartialSettings): Promise<ExecutionResult>;
+  readonly settings: FullSettings;
+  acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<Lock>;
+  extend(existing: Lock, duration: number, settings?: Settings): Promise<Lock>;
+  release(lock: Lock, settings?: Settings): Promise<ExecutionResult>;
   unlock(lock: Lock | Lock4, callback?: Callback<void>): Promise<void>;
 }
 
@@ -51,7 +52,7 @@ export class Lock {
    */
   declare expiration: number;
   /** The settings of the call that acquired the lock. */
-  readonly settings?: PartialSettings | undefined;
+  readonly settings?: Settings | undefined;
   /**
    * The fencing token, which is larger than that of every earlier holder that used tidelock. It is `undefined` for a
    * lock of the `redlock` package.
@@ -67,7 +68,7 @@ export class Lock {
     value: string,
     attempts: ReadonlyArray<Promise<ExecutionStats>>,
     expiration: number,
-    settings?: PartialSettings,
+    settings?: Settings,
     grant?: object,
   ) {
     this.redlock = redlock;
@@ -142,12 +143,14 @@ export function parseValue(stored: string): { readonly value: string; readonly t
 export class Lock4 {
   /** The object that extends and releases this lock. */
   readonly redlock: LockOwner;
-  /** The locked key or keys, as you passed them. */
-  readonly resource: string;
+  /** The locked keys. As in redlock 4.2, this is an array, although `@types/redlock` declares a string. */
+  resource: string;
   /** The value that is stored in those keys. */
   readonly value: string;
   /** How many attempts it took to acquire the lock. */
   readonly attempts: number;
+  /** `retryCount` minus `attempts`. */
+  attemptsRemaining?: number;
   /** @internal */
   lock: Lock;
 
@@ -188,15 +191,35 @@ export class Lock4 {
 
   /** Extends the lock. @throws {@link LockError} if you no longer hold it. */
   extend(ttl: number, callback?: Callback<Lock4>): Promise<Lock4> {
-    const name = `resource "${this.resource}"`;
-    const extended = asLockError(this.redlock.extend(this.lock, ttl), (attempts) =>
-      attempts === 0
-        ? `Cannot extend lock on ${name} because the lock has already expired.`
-        : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,
-    );
-    const replace = (lock: Lock) => Object.assign(this, { lock });
-    return withCallback(extended.then(replace), callback);
+    return extend4(this.redlock, this, ttl, callback);
   }
+}
+
+// At runtime, `Redlock.Lock` is the class of redlock 5, and code for redlock 4 checks its locks against it.
+Object.setPrototypeOf(Lock4.prototype, Lock.prototype);
+
+/** Whether this is a lock of redlock 4, or a copy of its properties, which that version accepts too. */
+export function isLock4(lock: Lock | Lock4): lock is Lock4 {
+  return 'resource' in lock && !('resources' in lock);
+}
+
+/** Returns the lock that the properties of a lock of redlock 4 describe. They may have been copied or changed. */
+export function innerOf(redlock: LockOwner, { lock, resource, value, expiration }: Lock4): Lock {
+  const resources = [resource].flat();
+  const isSame = lock instanceof Lock && lock.value === value && isDeepStrictEqual(lock.resources, resources);
+  return isSame ? lock : new Lock(redlock, resources, value, [], expiration);
+}
+
+/** Extends a lock of redlock 4 in place. */
+export function extend4(redlock: LockOwner, old: Lock4, ttl: number, callback: unknown): Promise<Lock4> {
+  const name = `resource "${old.resource}"`;
+  const extended = asLockError(redlock.extend(innerOf(redlock, old), Number(ttl)), (attempts) =>
+    attempts === 0
+      ? `Cannot extend lock on ${name} because the lock has already expired.`
+      : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,
+  );
+  const replace = (lock: Lock) => Object.assign(old, { lock, expiration: lock.expiration });
+  return withCallback(extended.then(replace), callback);
 }
 
 /** Replaces an ExecutionError with the LockError of redlock 4. */

@@ -6,7 +6,8 @@ import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import { SHORTEST_TTL_MS } from '../redlock/quorum/option.ts';
 import { driftOf } from '../redlock/quorum/quorum-context.ts';
 import { LockLost, LockUnavailable } from '../redlock/round/error.ts';
-import { sleep } from '../redlock/wait/sleep.ts';
+import { NO_TURN, type Turn } from '../redlock/wait/local-queue.ts';
+import { sleep, wakerOf } from '../redlock/wait/sleep.ts';
 import {
   alreadyExpired,
   ExecutionError,
@@ -19,21 +20,26 @@ import {
 } from './error.ts';
 import { GRANT, Lock, type LockOwner, parseValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
-import { delayAfter, type PartialSettings, type Settings } from './settings.ts';
+import { delayAfter, type FullSettings, type Settings } from './settings.ts';
+
+/** An attempt that is this much longer than its delay has waited for Redis, for example for a grace period to end. */
+const STALLED_MS = 1_000;
 
 /** One call of `acquire`, `extend` or `release`. */
 export class Operation {
   readonly #redlock: LockOwner;
   readonly #quorum: PlainQuorum;
-  readonly #settings: Settings;
+  readonly #settings: FullSettings;
   /** The resources as the caller passed them. */
   readonly #resources: string[];
   /** The resources, sorted and without duplicates. */
   readonly #names: readonly string[];
   /** The failed attempts. An entry is undefined if the caller waited behind others in this process. */
   readonly #failed: (ExecutionStats | undefined)[] = [];
+  /** How many attempts would have been made while the caller waited for its turn. */
+  #skipped = 0;
 
-  constructor(redlock: LockOwner, quorum: PlainQuorum, settings: Settings, resources: string[]) {
+  constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
     this.#redlock = redlock;
     this.#quorum = quorum;
     this.#settings = settings;
@@ -42,8 +48,7 @@ export class Operation {
       resources.length === 1 ? [String(resources[0])] : [...new Set(resources.map(String))].sort();
   }
 
-  /** Each attempt but the last waits until the next one is due, and succeeds as soon as the lock is released. */
-  async acquire(duration: number, given: PartialSettings | undefined): Promise<Lock> {
+  async acquire(duration: number, given: Settings | undefined): Promise<Lock> {
     checkDuration(duration);
     if (this.#names.length === 0) return this.#rebuilt('', this.#nowMs(), duration, given);
     if (this.#quorum.isCrossSlot(this.#names))
@@ -51,8 +56,41 @@ export class Operation {
         [],
         new RangeError('the resources are in different hash slots: give them the same {hash tag}'),
       );
+    const line = [JSON.stringify(this.#names)];
+    const turn = this.#quorum.callers.enterNow(line) ?? (await this.#awaitTurn(line));
+    try {
+      return await this.#acquire(duration, given);
+    } finally {
+      turn.leave();
+    }
+  }
+
+  /**
+   * Waits behind the callers in this process that want the same resources, until only one retry is left. If they all
+   * retried, they would lose their order, and hundreds of them would keep the process too busy to pass the lock on.
+   */
+  async #awaitTurn(line: readonly string[]): Promise<Turn> {
+    const { retryCount, retryDelay } = this.#settings;
+    const spare = retryCount === -1 ? Number.POSITIVE_INFINITY : retryCount - 1;
+    if (!(spare > 0 && retryDelay > 0)) return NO_TURN;
+    const { world } = this.#quorum.locks.context.settings;
+    const startMs = world.monotonicMs();
+    let giveUp = () => {};
+    const entered = this.#quorum.callers.enter(line, new Promise((resolve) => (giveUp = resolve)));
+    await sleep(world, spare * retryDelay, undefined, wakerOf(entered));
+    giveUp();
+    const turn = await entered;
+    const due = turn === undefined ? spare : Math.min((world.monotonicMs() - startMs) / retryDelay, spare);
+    if (retryCount !== -1) this.#skipped = Math.floor(due);
+    return turn ?? NO_TURN;
+  }
+
+  /** Each attempt but the last waits until the next one is due, and succeeds as soon as the lock is released. */
+  async #acquire(duration: number, given: Settings | undefined): Promise<Lock> {
+    const { world } = this.#quorum.locks.context.settings;
     for (let attempt = 0; ; attempt++) {
-      const waitMs = this.#delayAfter(attempt);
+      const waitMs = this.#delayAfter(this.#skipped + attempt);
+      const startMs = world.monotonicMs();
       try {
         const { held } = await this.#quorum.acquire(this.#names, duration, waitMs ?? 0, waitMs !== undefined);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
@@ -62,7 +100,14 @@ export class Operation {
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
         this.#fail(error.verdicts);
-        if (waitMs === undefined) throw this.#noQuorum(error);
+        if (waitMs !== undefined) {
+          // The callers ahead were stalled too, so the wait behind them doesn't use up retries.
+          if (world.monotonicMs() - startMs > waitMs + STALLED_MS) this.#skipped = 0;
+          continue;
+        }
+        if (error.isContention && this.#quorum.clients.length > 1)
+          await this.#quorum.settle(this.#names, duration);
+        throw this.#noQuorum(error);
       }
     }
   }
@@ -138,7 +183,7 @@ export class Operation {
     return JSON.stringify(held?.resources) === JSON.stringify(this.#names) ? held : undefined;
   }
 
-  #granted(held: HeldLock, settings: PartialSettings | undefined): Lock {
+  #granted(held: HeldLock, settings: Settings | undefined): Lock {
     const attemptsOf = () => {
       const last = statsOf(this.#quorum.clients, held.verdicts, this.#names.length);
       return [...this.#attempts(), last].map((stats) => Promise.resolve(stats));
@@ -147,7 +192,7 @@ export class Operation {
     return new Lock(this.#redlock, this.#resources, `${held.value}|${held.token}`, [], 0, settings, grant);
   }
 
-  #rebuilt(value: string, startMs: number, duration: number, settings: PartialSettings | undefined): Lock {
+  #rebuilt(value: string, startMs: number, duration: number, settings: Settings | undefined): Lock {
     const expiration = Math.floor(startMs + duration - driftOf(this.#quorum.locks.context, duration));
     return new Lock(this.#redlock, this.#resources, value, [], expiration, settings);
   }
@@ -169,7 +214,7 @@ export class Operation {
 
   /** An attempt that never reached Redis shows the votes of the last one that did, or else that the lock was held. */
   #attempts(): readonly ExecutionStats[] {
-    if (this.#failed.length === 0) return [];
+    if (this.#skipped + this.#failed.length === 0) return [];
     const { clients, locks } = this.#quorum;
     const known =
       this.#failed.findLast((stats) => stats !== undefined) ??
@@ -178,7 +223,10 @@ export class Operation {
         locks.instances.map((instance) => ({ instance, kind: 'lost' })),
         this.#names.length,
       );
-    return this.#failed.map((stats) => stats ?? known);
+    return [
+      ...Array.from({ length: this.#skipped }, () => known),
+      ...this.#failed.map((stats) => stats ?? known),
+    ];
   }
 
   #noQuorum(cause?: Error): ExecutionError {

@@ -7,15 +7,16 @@ import { isNoScript, textOf } from '../client/reply-word.ts';
 import { type LockClient, toInstances } from '../client/to-instance.ts';
 import { worldOfClients } from '../redlock/followed-clock.ts';
 import { keysOf, type ResourceKeys, SlotRecords } from '../redlock/instance/key.ts';
-import { loadScripts, type ScriptName, type Scripts, scriptOf } from '../redlock/instance/script.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
 import type { Lock } from '../redlock/lock.ts';
-import { askQuorum } from '../redlock/quorum/ask-all.ts';
-import { type RedlockOptions, type Terms, termsOf, whole } from '../redlock/quorum/option.ts';
+import { askAll, askQuorum } from '../redlock/quorum/ask-all.ts';
+import { type RedlockOptions, type Terms, termsOf } from '../redlock/quorum/option.ts';
 import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
+import { LocalQueue } from '../redlock/wait/local-queue.ts';
 import type { Client, Reply } from './error.ts';
-import type { Settings } from './settings.ts';
+import { scriptsFor, withDatabaseVotes, withQueueChannels } from './plain-script.ts';
+import type { FullSettings } from './settings.ts';
 
 const PREFIX = 'tidelock:';
 const MAX_CLOCK_RATE_BOUND = 0.25;
@@ -29,21 +30,24 @@ export interface Tuning {
 export class PlainQuorum {
   readonly locks: QuorumLocks;
   readonly clients: readonly Client[];
+  /** Orders the calls that want exactly the same resources, across all their attempts. */
+  readonly callers = new LocalQueue();
   readonly #keyPrefix: string;
   readonly #terms: Terms;
   #slots: SlotRecords | undefined;
 
-  constructor(clients: readonly Client[], settings: Settings, { options, without }: Tuning) {
+  constructor(clients: readonly Client[], settings: FullSettings, { options, without }: Tuning) {
     const { driftFactor, db, restart, quarantineNewServers } = settings;
     const world = worldOfClients(clients);
     const instances = toInstances(clients.map(lockClientOf));
     this.clients = clients;
     this.#keyPrefix = keyPrefixOf(clients, instances);
-    for (const { options } of clients)
-      if (db === undefined && options !== undefined && 'db' in options && options.db)
-        warnOfDatabase(options.db);
+    const databases = clients.map((client) => db ?? databaseOf(client));
+    if (db === undefined) for (const database of databases) if (database !== 0) warnOfDatabase(database);
     this.locks = new QuorumLocks(
-      instances,
+      withDatabaseVotes(instances, databases).map((instance) =>
+        withQueueChannels(instance, (resource) => this.#keysOf(resource).queue),
+      ),
       {
         prefix: PREFIX,
         // redlock asks all servers at once, and old clients would split the votes with a quorum that is asked first.
@@ -74,6 +78,18 @@ export class PlainQuorum {
     const keys = resources.map((resource) => this.#keysOf(resource));
     const terms = { ...this.#terms, ttlMs, waitMs, waitsOutGrace, retry: () => waitMs };
     return this.locks.request({ resources, keys, terms });
+  }
+
+  /**
+   * Resolves once the grants of a failed attempt are being released, so that the caller can quit its clients. A server
+   * replies in order, so its reply to the attempt has been handled when it answers this request, which changes nothing.
+   */
+  async settle(resources: readonly string[], ttlMs: number): Promise<void> {
+    const { context } = this.locks;
+    const nobody = context.settings.world.randomName(16);
+    const request = { script: 'rebuilt', keys: resources, args: [nobody, '0'] } as const;
+    await askAll(context, { request, ttlMs, read: () => true, isEnough: () => false });
+    await context.endOfTurn.over();
   }
 
   /** Whether a cluster would reject a script with all these keys. */
@@ -136,7 +152,7 @@ const known: Known = { next: new WeakMap(), bySettings: new Map() };
 /** Returns the quorum of these clients. Many services create a `Redlock` for every call, and all of them share it. */
 export function sharedQuorum(
   clients: readonly Client[],
-  settings: Settings,
+  settings: FullSettings,
   tuning: Tuning = {},
 ): PlainQuorum {
   let node = known;
@@ -152,6 +168,10 @@ export function sharedQuorum(
   return quorum;
 }
 
+function databaseOf({ options }: Client): number {
+  return (options !== undefined && 'db' in options && Number(options.db)) || 0;
+}
+
 /** @throws RangeError if the clients of clusters differ in their prefix, which decides a key's hash slot */
 function keyPrefixOf(clients: readonly Client[], instances: readonly Instance[]): string {
   const prefixes = new Set(clients.map(({ options }) => options?.keyPrefix ?? ''));
@@ -159,22 +179,6 @@ function keyPrefixOf(clients: readonly Client[], instances: readonly Instance[])
   if (instances.some(({ isCluster }) => isCluster === true))
     throw new RangeError('if a client is a Cluster, all clients must have the same keyPrefix');
   return '';
-}
-
-/**
- * Adapts the scripts. They take a sorted set for a read lock, but under a plain name it is the user's data, so they are
- * made to refuse it. `SELECT` doesn't affect the connection and, as in @sesamecare-oss/redlock, is ignored on servers
- * that have only one database.
- */
-function scriptsFor(db: number | undefined): Scripts {
-  const select = db === undefined ? '' : `redis.pcall('SELECT', ${whole('db', db, 0, 2 ** 31 - 1)}) `;
-  const scripts = Object.entries(loadScripts()) as [ScriptName, Script][];
-  return Object.fromEntries(
-    scripts.map(([name, { source }]) => [
-      name,
-      scriptOf(name, select + source.replaceAll("'zset'", "'no read locks'")),
-    ]),
-  ) as Scripts;
 }
 
 /** A client that only has callbacks, such as node-redis 3. redlock 4 supports those. */

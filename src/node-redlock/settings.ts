@@ -7,38 +7,45 @@ export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNe
    * The fraction of a lock's duration that is subtracted for clock drift.
    * @defaultValue `0.01`
    */
-  readonly driftFactor: number;
+  readonly driftFactor?: number | undefined;
   /**
    * How many times to retry before giving up, or -1 for no limit.
    * @defaultValue `10`
    */
-  readonly retryCount: number;
+  readonly retryCount?: number | undefined;
   /**
    * The time between attempts, in milliseconds. A release ends the wait early.
    * @defaultValue `200`
    */
-  readonly retryDelay: number;
+  readonly retryDelay?: number | undefined;
   /**
    * The most that is randomly added to or subtracted from each delay, in milliseconds.
    * @defaultValue `100`
    */
-  readonly retryJitter: number;
+  readonly retryJitter?: number | undefined;
   /**
    * `using` extends its lock when this much time is left, in milliseconds.
    * @defaultValue `500`
    */
-  readonly automaticExtensionThreshold: number;
+  readonly automaticExtensionThreshold?: number | undefined;
   /**
-   * The database that stores the locks. `@sesamecare-oss/redlock` uses database 0 unless you set this.
+   * The database that stores the locks, from 0 to 15. `@sesamecare-oss/redlock` uses database 0 unless you set this.
+   * As in that package, only the constructor reads it, and any other value means 0.
    * @defaultValue The client's own database
    */
-  readonly db?: number;
+  readonly db?: number | undefined;
 }
 
-/** Settings of which any may be missing or `undefined`. */
-export type PartialSettings = { readonly [Name in keyof Settings]?: Settings[Name] | undefined };
+/** Settings in which the defaults have been filled in. */
+export interface FullSettings extends Settings {
+  readonly driftFactor: number;
+  readonly retryCount: number;
+  readonly retryDelay: number;
+  readonly retryJitter: number;
+  readonly automaticExtensionThreshold: number;
+}
 
-export const DEFAULT_SETTINGS: Settings = Object.freeze({
+const DEFAULT_SETTINGS: FullSettings = Object.freeze({
   driftFactor: 0.01,
   retryCount: 10,
   retryDelay: 200,
@@ -46,11 +53,19 @@ export const DEFAULT_SETTINGS: Settings = Object.freeze({
   automaticExtensionThreshold: 500,
 });
 
+/** Returns the settings of a new `Redlock`. */
+export function initialSettings(given: Settings | undefined): FullSettings {
+  const settings = { ...withSettings(DEFAULT_SETTINGS, given) };
+  const db = given?.db;
+  if (db === undefined) return settings;
+  return { ...settings, db: Number.isInteger(db) && db >= 0 && db <= 15 ? db : 0 };
+}
+
 /** Overrides settings. As in `redlock`, unknown names are ignored, and so is anything but a number for a number. */
-export function withSettings(base: Settings, given: PartialSettings | undefined): Settings {
+export function withSettings(base: FullSettings, given: Settings | undefined): FullSettings {
   if (given === undefined || given === null || given === base) return base;
   const numberOf = (value: unknown, fallback: number) => (typeof value === 'number' ? value : fallback);
-  const { db = base.db, restart = base.restart, quarantineNewServers = base.quarantineNewServers } = given;
+  const { restart = base.restart, quarantineNewServers = base.quarantineNewServers } = given;
   return {
     driftFactor: numberOf(given.driftFactor, base.driftFactor),
     retryCount: numberOf(given.retryCount, base.retryCount),
@@ -60,14 +75,14 @@ export function withSettings(base: Settings, given: PartialSettings | undefined)
       given.automaticExtensionThreshold,
       base.automaticExtensionThreshold,
     ),
-    ...(db !== undefined && { db }),
+    ...(base.db !== undefined && { db: base.db }),
     ...(restart !== undefined && { restart }),
     ...(quarantineNewServers !== undefined && { quarantineNewServers }),
   };
 }
 
 /** Returns how long to wait after an attempt, or undefined if it was the last. `attempt` starts at 0. */
-export function delayAfter(attempt: number, settings: Settings, random: number): number | undefined {
+export function delayAfter(attempt: number, settings: FullSettings, random: number): number | undefined {
   const { retryCount, retryDelay, retryJitter } = settings;
   if (retryCount !== -1 && !(attempt < retryCount)) return undefined;
   return Math.max(1, retryDelay + (2 * random - 1) * retryJitter || 0);

@@ -36,14 +36,16 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
     ['three servers', () => [single(1), single(2), single(3)]],
     ['a cluster', () => [sharded()]],
   ])('never overlaps with redlock 4 or 5 on %s', async (_, connect) => {
-    const [four, five] = [new Redlock4(connect(), SETTINGS), new Redlock5(connect(), SETTINGS)];
+    const [four, five] = [new Redlock4(connect(), SETTINGS), new Redlock5(connect(), { retryCount: 0 })];
     const ours = [new Redlock(connect(), SETTINGS), new Redlock(connect(), SETTINGS)];
     const takers = [
       () => four.lock('orders', 20_000).then((lock: { unlock(): unknown }) => () => lock.unlock()),
-      ...[five, ...ours].map(
-        (each) => () =>
-          each.acquire(['orders'], 20_000).then((lock: { release(): unknown }) => () => lock.release()),
-      ),
+      // Between its own retries, redlock 5 keeps the grants of a split vote, which blocks everyone until they expire.
+      () =>
+        vi
+          .waitFor(() => five.acquire(['orders'], 20_000), { timeout: 20_000, interval: 4 })
+          .then((lock: { release(): unknown }) => () => lock.release()),
+      ...ours.map((each) => () => each.acquire(['orders'], 20_000).then((lock) => () => lock.release())),
     ];
     const holders: number[] = [];
     let inside = 0;
@@ -59,6 +61,58 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
     };
     await Promise.all(takers.map(work));
     expect(holders).toEqual(Array(80).fill(1));
+  });
+
+  it.each([
+    ['one server', single],
+    ['a cluster', sharded],
+  ])("doesn't publish on the user's channels on %s", async (_, connect) => {
+    const [holder, waiter, listener] = [new Redlock([connect()]), new Redlock([connect()]), connect()];
+    const channels: string[] = [];
+    const admin = connect();
+    listener.on('pmessage', (_, channel: string) => channels.push(channel));
+    await listener.psubscribe('*');
+    for (const names of [['news'], ['a}'], ['{m}1', '{m}2']]) {
+      const first = await holder.acquire(names, 60_000);
+      const second = waiter.acquire(names, 5_000, { retryDelay: 60_000 });
+      await sleep(50);
+      await first.release();
+      await (await second).release();
+    }
+    await admin.publish('end', '');
+    await vi.waitFor(() => expect(channels).toContain('end'), 5_000);
+    expect(channels.filter((channel) => !channel.startsWith('app:tidelock:'))).toEqual(['end']);
+  });
+
+  it('releases the grants of a failed attempt before it throws', async () => {
+    const three = [single(1), single(2), single(3)];
+    const redlock = new Redlock(three, { retryCount: 0 });
+    await redlock.using(['warm'], 5_000, () => sleep(20));
+    await Promise.all(three.slice(1).map((client) => client.set('split', 'theirs')));
+    for (let tries = 0; tries < 10; tries++) {
+      await expect(redlock.acquire(['split'], 60_000)).rejects.toThrow('quorum');
+      expect(await three[0]?.get('split')).toBeNull();
+    }
+  });
+
+  it('finishes the releases that nobody awaits before it quits', async () => {
+    const redlock = new Redlock([single()]);
+    const names = ['x', 'y', 'z'];
+    const locks = await Promise.all(names.map((name) => redlock.acquire([name], 60_000)));
+    const releases = Promise.all(locks.map((lock) => lock.release()));
+    await Promise.all([redlock.quit(), releases]);
+    expect(await single().exists(names)).toBe(0);
+  });
+
+  it('gives each database of one server a vote, as redlock does', async () => {
+    const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    const connect = () => [4, 5, 6].map((db) => own(new Redis(servers[1]?.port as number, { db })));
+    const lock = await new Redlock(connect()).acquire(['a'], 20_000);
+    await expect(new Redlock5(connect(), { retryCount: 0 }).acquire(['a'], 1_000)).rejects.toThrow('quorum');
+    const next = new Redlock(connect(), SETTINGS).acquire(['a'], 20_000);
+    await lock.release();
+    expect((await next).token).toBeGreaterThan(lock.token as number);
+    warned.mockRestore();
   });
 
   it('keeps the keys of any name in one hash slot, with a keyPrefix', async () => {

@@ -1,8 +1,10 @@
 /** The drop-in for `redlock`, on engines with a manual clock. */
 import { describe, expect, it, vi } from 'vitest';
 import type { Lock4 } from '../../src/node-redlock/lock.ts';
-import type { PartialSettings } from '../../src/node-redlock/settings.ts';
+import { EDITS } from '../../src/node-redlock/plain-script.ts';
+import type { Settings } from '../../src/node-redlock/settings.ts';
 import Redlock, { ExecutionError, Lock, LockError, ResourceLockedError } from '../../src/node-redlock.ts';
+import { loadScripts } from '../../src/redlock/instance/script.ts';
 import { LockUnavailable } from '../../src/redlock.ts';
 import { type Node, pass, quorumFixture, settled, timed } from '../support/redlock/quorum.ts';
 
@@ -11,7 +13,7 @@ const NO_QUORUM = 'The operation was unable to achieve a quorum during its retry
 function fixture(count = 1) {
   const { truth, nodes } = quorumFixture(count);
   /** Each process has clients of its own. */
-  const pod = (settings: PartialSettings = {}) =>
+  const pod = (settings: Settings = {}) =>
     new Redlock(
       nodes.map(({ instance }) => ({ ...instance, [Symbol.for('tidelock.world')]: truth })),
       settings,
@@ -125,6 +127,38 @@ describe('after a restart without data', () => {
     expect(value).toBeInstanceOf(Lock);
     expect(tookMs).toBeGreaterThan(10_000);
   });
+
+  it('callers that wait behind each other still have their retries afterwards', async () => {
+    const { truth, rival, sleep } = await restarted();
+    const calls = Array.from({ length: 4 }, () => rival.using(['b'], 1_000, () => sleep(300).then(() => 1)));
+    expect((await timed(truth, Promise.all(calls), 50)).value).toEqual([1, 1, 1, 1]);
+  });
+});
+
+describe('callers in one process', () => {
+  it('get the lock in order, and those that give up have used all their attempts', async () => {
+    const { truth, pod, sleep } = fixture();
+    const redlock = pod({ retryCount: 5, retryDelay: 100, retryJitter: 0 });
+    const order: number[] = [];
+    const calls = Array.from({ length: 6 }, (_, index) =>
+      redlock.using(['a'], 5_000, () => sleep(140).then(() => order.push(index))).catch((error) => error),
+    );
+    await pass(truth, 700, 10);
+    expect(order).toEqual([0, 1, 2, 3]);
+    expect((await Promise.all(calls.slice(4))).map(({ attempts }) => attempts.length)).toEqual([6, 6]);
+  });
+
+  it("aren't blocked by one that waits for more resources", async () => {
+    const { truth, pod } = fixture();
+    const redlock = pod({ retryCount: -1 });
+    const b = await redlock.acquire(['b'], 60_000);
+    const both = redlock.acquire(['a', 'b'], 1_000);
+    await pass(truth, 50, 10);
+    const { value, tookMs } = await timed(truth, redlock.acquire(['a'], 60_000), 10);
+    expect(tookMs).toBeLessThan(1_000);
+    await Promise.all([b.release(), (value as Lock).release()]);
+    expect((await timed(truth, both, 10)).value).toBeInstanceOf(Lock);
+  });
 });
 
 describe('using', () => {
@@ -186,9 +220,25 @@ describe('the API of redlock 4', () => {
     const lock = await new Promise<Lock4 | undefined>(
       (resolve) => void redlock.lock('a', 1_000, (_, got) => resolve(got)),
     );
-    expect(lock).toMatchObject({ resource: 'a', attempts: 1, value: everywhere('GET', 'a')[0] });
+    expect(lock).toMatchObject({
+      resource: ['a'],
+      attempts: 1,
+      attemptsRemaining: 9,
+      value: everywhere('GET', 'a')[0],
+    });
+    expect(lock).toBeInstanceOf(Redlock.Lock);
     expect(await lock?.extend(3_000)).toBe(lock);
     await new Redlock.Lock(redlock, 'a', lock?.value ?? '', 9e15, 1).unlock();
+    expect(everywhere('EXISTS', 'a')).toEqual([0]);
+  });
+
+  it('extends and unlocks a copy of the properties of a lock', async () => {
+    const { pod, everywhere } = fixture();
+    const { resource, value, expiration } = await pod().acquire('a', 1_000);
+    const copy = { resource, value, expiration } as Lock4;
+    expect(await pod().extend(copy, 3_000)).toMatchObject({ value, expiration: expiration + 1_980 });
+    await expect(pod().unlock({ ...copy, resource: 'b' } as Lock4)).rejects.toBeInstanceOf(LockError);
+    await pod().unlock(copy);
     expect(everywhere('EXISTS', 'a')).toEqual([0]);
   });
 
@@ -231,6 +281,17 @@ it('stores locks in the database that db names', async () => {
   const lock = await pod({ db: 3 }).acquire(['a'], 1_000);
   const read = "redis.call('SELECT', ARGV[1]) return redis.call('GET', 'a')";
   expect(['0', '3'].map((db) => node.engine.eval(read, [], [db]))).toEqual([null, lock.value]);
+});
+
+it('ignores the db of a call, and reads an invalid one as 0, as @sesamecare-oss/redlock does', async () => {
+  const { pod, everywhere } = fixture();
+  await pod().acquire(['a'], 1_000, { db: 3 });
+  expect(everywhere('EXISTS', 'a')).toEqual([1]);
+  expect([-1, 0.5, 16].map((db) => pod({ db }).settings.db)).toEqual([0, 0, 0]);
+});
+
+it.each(EDITS)('finds %s in the scripts that it adapts', (text) => {
+  expect(Object.values(loadScripts()).some(({ source }) => source.includes(text))).toBe(true);
 });
 
 it('rejects invalid arguments with the messages of redlock', async () => {
