@@ -72,10 +72,11 @@ export default defineConfig([
     outDir: 'dist/bundle',
     // What is built in: the parser, and the protocol of language servers.
     onSuccess: async () => {
-      // For a bundler that meets `require('tidelock/node-redlock')`, which must return the class.
+      // `require('tidelock/node-redlock')` must return the class, also in a bundle. The `module` condition may only name
+      // an ES module, so it is applied one step later. See `writeEntry` for the form of the assignment.
       writeFileSync(
-        'dist/bundle/node-redlock.cjs',
-        "module.exports = require('./node-redlock.js').default;\n",
+        'dist/node-redlock-class.cjs',
+        "Object.assign(module,{exports:require('#node-redlock').default});\n",
       );
       copyFileSync('node_modules/fengari/LICENSE', 'dist/fengari.LICENSE.txt');
       copyFileSync('node_modules/js-tokens/LICENSE', 'dist/js-tokens.LICENSE.txt');
