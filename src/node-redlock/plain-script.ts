@@ -41,7 +41,7 @@ export function withQueueChannels(instance: Instance, queueOf: (resource: string
     const [, resource = '', inbox = ''] = CHANNEL.exec(channel) ?? [];
     return subscribe.call(instance, queueOf(resource) + inbox, ...listeners);
   };
-  return { ...instance, subscribe: renamed };
+  return overridden(instance, { subscribe: renamed });
 }
 
 /**
@@ -54,7 +54,16 @@ export function withDatabaseVotes(instances: readonly Instance[], databases: rea
     const database = databases[index];
     if (instances.every(({ name }, other) => name !== instance.name || databases[other] === database))
       return instance;
-    const { subscribe: _, ...polling } = instance;
-    return { ...polling, name: `${instance.name}/${database}` };
+    return overridden(instance, { name: `${instance.name}/${database}`, subscribe: undefined });
+  });
+}
+
+/** Unlike a spread, this keeps the methods and private state of an instance that has a class. */
+function overridden(instance: Instance, own: { readonly [Name in keyof Instance]?: unknown }): Instance {
+  return new Proxy(own as Instance, {
+    get: (_, name: keyof Instance) => {
+      const found: unknown = Object.hasOwn(own, name) ? own[name] : instance[name];
+      return typeof found === 'function' ? found.bind(instance) : found;
+    },
   });
 }
