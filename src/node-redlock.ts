@@ -36,8 +36,8 @@ type Routine<T> = (signal: RedlockAbortSignal, context: RedlockUsingContext) => 
 const SCRIPT_NAMES = ['acquireScript', 'extendScript', 'releaseScript', 'lockScript', 'unlockScript'];
 /** `using` requires this much time between acquiring a lock and its first extension. */
 const LEAST_OVER_THRESHOLD_MS = 100;
-/** The unfinished releases of each Redlock. */
-const RELEASES = new WeakMap<object, Set<Promise<unknown>>>();
+/** The key of the unfinished releases. A private member would keep a fake from having the type of the class. */
+const RELEASES = Symbol('releases');
 
 /**
  * Distributed locks with the API of the `redlock` package. Processes that use that package and processes that use this
@@ -59,6 +59,8 @@ export class Redlock extends EventEmitter {
   readonly clients: Set<errors.Client>;
   /** The settings, with all defaults filled in. */
   readonly settings: FullSettings;
+  /** @internal */
+  readonly [RELEASES] = new Set<Promise<unknown>>();
 
   /**
    * @param clients One client for each independent Redis server or cluster.
@@ -130,8 +132,7 @@ export class Redlock extends EventEmitter {
     const released = start(this, lock.resources, settings ?? lock.settings, (operation) =>
       operation.release(lock),
     );
-    const pending = RELEASES.get(this) ?? new Set();
-    RELEASES.set(this, pending.add(released));
+    const pending = this[RELEASES].add(released);
     return released.finally(() => pending.delete(released));
   }
 
@@ -189,8 +190,7 @@ export class Redlock extends EventEmitter {
   quit(callback?: locks.Callback<void>): Promise<void> {
     const quitAll = async (): Promise<unknown> => {
       // Requests are batched, so QUIT could overtake a release that the caller hasn't awaited.
-      const pending = RELEASES.get(this);
-      if (pending?.size) await Promise.allSettled(pending);
+      if (this[RELEASES].size > 0) await Promise.allSettled(this[RELEASES]);
       // redlock 4 resolves to the replies, although the types of all versions say `void`.
       return Promise.all([...this.clients].map((client) => client.quit?.()));
     };

@@ -1,6 +1,5 @@
 /** The `Lock` classes of redlock 5 and 4, as handles on a lock of tidelock. */
 import type { EventEmitter } from 'node:events';
-import { isDeepStrictEqual } from 'node:util';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import {
   type Client,
@@ -206,7 +205,10 @@ export function isLock4(lock: Lock | Lock4): lock is Lock4 {
 /** Returns the lock that the properties of a lock of redlock 4 describe. They may have been copied or changed. */
 export function innerOf(redlock: LockOwner, { lock, resource, value, expiration }: Lock4): Lock {
   const resources = [resource].flat();
-  const isSame = lock instanceof Lock && lock.value === value && isDeepStrictEqual(lock.resources, resources);
+  const isSame =
+    lock instanceof Lock &&
+    lock.value === value &&
+    JSON.stringify(lock.resources) === JSON.stringify(resources);
   return isSame ? lock : new Lock(redlock, resources, value, [], expiration);
 }
 
