@@ -20,7 +20,7 @@ export {
   LockError,
   ResourceLockedError,
 } from './node-redlock/error.ts';
-export { Lock } from './node-redlock/lock.ts';
+export { Lock, Lock4 } from './node-redlock/lock.ts';
 export type { RedlockAbortSignal, RedlockUsingContext } from './node-redlock/renewal.ts';
 export type { Settings } from './node-redlock/settings.ts';
 
@@ -286,6 +286,7 @@ Object.assign(Redlock, {
   default: Redlock,
   Redlock,
   Lock: locks.Lock,
+  Lock4: locks.Lock4,
   ExecutionError,
   LockError,
   ResourceLockedError,

@@ -3,11 +3,11 @@
  * held is decided by tidelock's locks alone.
  */
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
+import type { Retrying } from '../redlock/kind/retrying.ts';
 import { SHORTEST_TTL_MS } from '../redlock/quorum/option.ts';
 import { driftOf } from '../redlock/quorum/quorum-context.ts';
 import { LockLost, LockUnavailable } from '../redlock/round/error.ts';
-import { NO_TURN, type Turn } from '../redlock/wait/local-queue.ts';
-import { sleep, wakerOf } from '../redlock/wait/sleep.ts';
+import { sleep } from '../redlock/wait/sleep.ts';
 import {
   alreadyExpired,
   ExecutionError,
@@ -20,13 +20,10 @@ import {
 } from './error.ts';
 import { GRANT, Lock, type LockOwner, parseValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
-import { delayAfter, type FullSettings, type Settings } from './settings.ts';
-
-/** An attempt that is this much longer than its delay has waited for Redis, for example for a grace period to end. */
-const STALLED_MS = 1_000;
+import { delayOf, type FullSettings, meanDelayOf, retriesOf, type Settings } from './settings.ts';
 
 /** One call of `acquire`, `extend` or `release`. */
-export class Operation {
+export class Operation implements Retrying {
   readonly #redlock: LockOwner;
   readonly #quorum: PlainQuorum;
   readonly #settings: FullSettings;
@@ -34,10 +31,13 @@ export class Operation {
   readonly #resources: string[];
   /** The resources, sorted and without duplicates. */
   readonly #names: readonly string[];
-  /** The failed attempts. An entry is undefined if the caller waited behind others in this process. */
-  readonly #failed: (ExecutionStats | undefined)[] = [];
-  /** How many attempts would have been made while the caller waited for its turn. */
-  #skipped = 0;
+  /**
+   * The votes of the failed attempts. A caller that waits in the queue doesn't have to ask again after each delay, so
+   * each delay that has begun counts as an attempt, with the latest votes.
+   */
+  readonly #failed: ExecutionStats[] = [];
+  #latest: ExecutionStats | undefined;
+  #startMs = 0;
 
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
     this.#redlock = redlock;
@@ -56,60 +56,49 @@ export class Operation {
         [],
         new RangeError('the resources are in different hash slots: give them the same {hash tag}'),
       );
-    const line = [JSON.stringify(this.#names)];
-    const turn = this.#quorum.callers.enterNow(line) ?? (await this.#awaitTurn(line));
-    try {
-      return await this.#acquire(duration, given);
-    } finally {
-      turn.leave();
-    }
-  }
-
-  /**
-   * Waits behind the callers in this process that want the same resources, until only one retry is left. If they all
-   * retried, they would lose their order, and hundreds of them would keep the process too busy to pass the lock on.
-   */
-  async #awaitTurn(line: readonly string[]): Promise<Turn> {
-    const { retryCount, retryDelay } = this.#settings;
-    const spare = retryCount === -1 ? Number.POSITIVE_INFINITY : retryCount - 1;
-    if (!(spare > 0 && retryDelay > 0)) return NO_TURN;
-    const { world } = this.#quorum.locks.context.settings;
-    const startMs = world.monotonicMs();
-    let giveUp = () => {};
-    const entered = this.#quorum.callers.enter(line, new Promise((resolve) => (giveUp = resolve)));
-    await sleep(world, spare * retryDelay, undefined, wakerOf(entered));
-    giveUp();
-    const turn = await entered;
-    const due = turn === undefined ? spare : Math.min((world.monotonicMs() - startMs) / retryDelay, spare);
-    if (retryCount !== -1) this.#skipped = Math.floor(due);
-    return turn ?? NO_TURN;
-  }
-
-  /** Each attempt but the last waits until the next one is due, and succeeds as soon as the lock is released. */
-  async #acquire(duration: number, given: Settings | undefined): Promise<Lock> {
-    const { world } = this.#quorum.locks.context.settings;
-    for (let attempt = 0; ; attempt++) {
-      const waitMs = this.#delayAfter(this.#skipped + attempt);
-      const startMs = world.monotonicMs();
+    const retries = retriesOf(this.#settings);
+    this.#startMs = this.#monotonicMs();
+    // The call waits in the queue for as long as its retries would take. Its last attempt doesn't wait for anybody.
+    for (let waitMs = retries * meanDelayOf(this.#settings); ; waitMs = 0) {
       try {
-        const { held } = await this.#quorum.acquire(this.#names, duration, waitMs ?? 0, waitMs !== undefined);
+        const { held } = await this.#quorum.acquire(this.#names, duration, waitMs, this);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
         held.terms.turn.leave();
+        if (!held.terms.wasFree) this.#countAttempts(Math.min(this.#delaysBegun(), retries));
         if (held.won.hasRefusal) this.#report(held.verdicts);
         return this.#granted(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
-        this.#fail(error.verdicts);
-        if (waitMs !== undefined) {
-          // The callers ahead were stalled too, so the wait behind them doesn't use up retries.
-          if (world.monotonicMs() - startMs > waitMs + STALLED_MS) this.#skipped = 0;
-          continue;
-        }
+        if (waitMs > 0) continue;
+        this.#countAttempts(retries + 1);
         if (error.isContention && this.#quorum.clients.length > 1)
           await this.#quorum.settle(this.#names, duration);
         throw this.#noQuorum(error);
       }
     }
+  }
+
+  delayMs(): number {
+    return delayOf(this.#settings, this.#quorum.locks.context.settings.world.random());
+  }
+
+  onRefusal(replies: readonly Reply[]): void {
+    this.#latest = this.#report(replies);
+    this.#countAttempts(Math.min(this.#delaysBegun(), retriesOf(this.#settings)));
+  }
+
+  #delaysBegun(): number {
+    const delays = Math.floor((this.#monotonicMs() - this.#startMs) / meanDelayOf(this.#settings));
+    return this.#latest === undefined ? delays : delays + 1;
+  }
+
+  /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
+  #countAttempts(count: number): void {
+    if (this.#settings.retryCount === -1 || this.#failed.length >= count) return;
+    const { clients, locks } = this.#quorum;
+    const held = locks.instances.map((instance): Reply => ({ instance, kind: 'lost' }));
+    const stats = this.#latest ?? statsOf(clients, held, this.#names.length);
+    while (this.#failed.length < count) this.#failed.push(stats);
   }
 
   async extend(lock: Lock, duration: number): Promise<Lock> {
@@ -124,9 +113,8 @@ export class Operation {
       } catch (error) {
         if (!(error instanceof LockUnavailable || error instanceof LockLost)) throw error;
         this.#fail(error.verdicts);
-        const delayMs = error instanceof LockLost ? undefined : this.#delayAfter(attempt);
-        if (delayMs === undefined) throw this.#noQuorum(error);
-        await sleep(this.#quorum.locks.context.settings.world, delayMs);
+        if (error instanceof LockLost || attempt >= retriesOf(this.#settings)) throw this.#noQuorum(error);
+        await sleep(this.#quorum.locks.context.settings.world, this.delayMs());
       }
     }
   }
@@ -186,9 +174,9 @@ export class Operation {
   #granted(held: HeldLock, settings: Settings | undefined): Lock {
     const attemptsOf = () => {
       const last = statsOf(this.#quorum.clients, held.verdicts, this.#names.length);
-      return [...this.#attempts(), last].map((stats) => Promise.resolve(stats));
+      return [...this.#failed, last].map((stats) => Promise.resolve(stats));
     };
-    const grant = { held, attemptsOf, expiration: Math.floor(held.nowMs + held.remainingMs) };
+    const grant = { held, attemptsOf, expiration: Math.floor(held.expiresAtMs) };
     return new Lock(this.#redlock, this.#resources, `${held.value}|${held.token}`, [], 0, settings, grant);
   }
 
@@ -198,7 +186,7 @@ export class Operation {
   }
 
   #fail(replies: readonly Reply[]): void {
-    const stats = replies.length === 0 ? undefined : this.#report(replies);
+    const stats = this.#report(replies);
     if (this.#settings.retryCount !== -1) this.#failed.push(stats);
   }
 
@@ -212,29 +200,12 @@ export class Operation {
     return stats;
   }
 
-  /** An attempt that never reached Redis shows the votes of the last one that did, or else that the lock was held. */
-  #attempts(): readonly ExecutionStats[] {
-    if (this.#skipped + this.#failed.length === 0) return [];
-    const { clients, locks } = this.#quorum;
-    const known =
-      this.#failed.findLast((stats) => stats !== undefined) ??
-      statsOf(
-        clients,
-        locks.instances.map((instance) => ({ instance, kind: 'lost' })),
-        this.#names.length,
-      );
-    return [
-      ...Array.from({ length: this.#skipped }, () => known),
-      ...this.#failed.map((stats) => stats ?? known),
-    ];
-  }
-
   #noQuorum(cause?: Error): ExecutionError {
-    return noQuorum(this.#attempts(), cause);
+    return noQuorum(this.#failed, cause);
   }
 
-  #delayAfter(attempt: number): number | undefined {
-    return delayAfter(attempt, this.#settings, this.#quorum.locks.context.settings.world.random());
+  #monotonicMs(): number {
+    return this.#quorum.locks.context.settings.world.monotonicMs();
   }
 
   #nowMs(): number {

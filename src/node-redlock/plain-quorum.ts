@@ -8,12 +8,12 @@ import { type LockClient, toInstances } from '../client/to-instance.ts';
 import { worldOfClients } from '../redlock/followed-clock.ts';
 import { keysOf, type ResourceKeys, SlotRecords } from '../redlock/instance/key.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
+import type { Retrying } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
 import { askAll, askQuorum } from '../redlock/quorum/ask-all.ts';
 import { type RedlockOptions, type Terms, termsOf } from '../redlock/quorum/option.ts';
 import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
-import { LocalQueue } from '../redlock/wait/local-queue.ts';
 import type { Client, Reply } from './error.ts';
 import { scriptsFor, withDatabaseVotes, withQueueChannels } from './plain-script.ts';
 import type { FullSettings } from './settings.ts';
@@ -30,10 +30,9 @@ export interface Tuning {
 export class PlainQuorum {
   readonly locks: QuorumLocks;
   readonly clients: readonly Client[];
-  /** Orders the calls that want exactly the same resources, across all their attempts. */
-  readonly callers = new LocalQueue();
   readonly #keyPrefix: string;
-  readonly #terms: Terms;
+  /** The terms of the last call, which most calls can use again. */
+  #terms: Terms;
   #slots: SlotRecords | undefined;
 
   constructor(clients: readonly Client[], settings: FullSettings, { options, without }: Tuning) {
@@ -60,7 +59,7 @@ export class PlainQuorum {
       },
       { keyPrefix: this.#keyPrefix, scripts: scriptsFor(db), ...without },
     );
-    this.#terms = { ...termsOf(this.locks.context.settings, {}), isPatient: true };
+    this.#terms = { ...termsOf(this.locks.context.settings, {}), isPatient: true, waitsOutGrace: true };
   }
 
   /**
@@ -69,15 +68,11 @@ export class PlainQuorum {
    * @param waitMs how long to wait for a release. A caller that waits at all also waits out a grace period
    * @throws LockUnavailable
    */
-  acquire(
-    resources: readonly string[],
-    ttlMs: number,
-    waitMs: number,
-    waitsOutGrace: boolean,
-  ): Promise<Lock> {
+  acquire(resources: readonly string[], ttlMs: number, waitMs: number, retrying: Retrying): Promise<Lock> {
     const keys = resources.map((resource) => this.#keysOf(resource));
-    const terms = { ...this.#terms, ttlMs, waitMs, waitsOutGrace, retry: () => waitMs };
-    return this.locks.request({ resources, keys, terms });
+    if (this.#terms.ttlMs !== ttlMs || this.#terms.waitMs !== waitMs)
+      this.#terms = { ...this.#terms, ttlMs, waitMs, waitsOutGrace: waitMs > 0 };
+    return this.locks.request({ resources, keys, terms: this.#terms, retrying });
   }
 
   /**

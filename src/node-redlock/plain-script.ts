@@ -60,10 +60,23 @@ export function withDatabaseVotes(instances: readonly Instance[], databases: rea
 
 /** Unlike a spread, this keeps the methods and private state of an instance that has a class. */
 function overridden(instance: Instance, own: { readonly [Name in keyof Instance]?: unknown }): Instance {
-  return new Proxy(own as Instance, {
-    get: (_, name: keyof Instance) => {
-      const found: unknown = Object.hasOwn(own, name) ? own[name] : instance[name];
-      return typeof found === 'function' ? found.bind(instance) : found;
-    },
+  const bound = (Object.keys(MEMBERS) as (keyof Instance)[]).map((name) => {
+    const found: unknown = instance[name];
+    return [name, typeof found === 'function' ? found.bind(instance) : found];
   });
+  return { ...Object.fromEntries(bound), ...own };
 }
+
+const MEMBERS: Readonly<Record<keyof Instance, true>> = {
+  name: true,
+  isCluster: true,
+  evaluate: true,
+  evaluateOnDisk: true,
+  syncedRun: true,
+  info: true,
+  onReconnect: true,
+  subscribe: true,
+  connectionError: true,
+  close: true,
+  lastSeen: true,
+};

@@ -81,9 +81,17 @@ export function withSettings(base: FullSettings, given: Settings | undefined): F
   };
 }
 
-/** Returns how long to wait after an attempt, or undefined if it was the last. `attempt` starts at 0. */
-export function delayAfter(attempt: number, settings: FullSettings, random: number): number | undefined {
-  const { retryCount, retryDelay, retryJitter } = settings;
-  if (retryCount !== -1 && !(attempt < retryCount)) return undefined;
+export function retriesOf({ retryCount }: FullSettings): number {
+  return retryCount === -1 ? Number.POSITIVE_INFINITY : Math.max(Math.ceil(retryCount), 0) || 0;
+}
+
+/** Returns the time between two attempts. @param random from 0 to 1 */
+export function delayOf({ retryDelay, retryJitter }: FullSettings, random: number): number {
   return Math.max(1, retryDelay + (2 * random - 1) * retryJitter || 0);
+}
+
+/** The mean of `delayOf`. It exceeds `retryDelay` if the jitter is larger, because a delay can't be negative. */
+export function meanDelayOf({ retryDelay, retryJitter }: FullSettings): number {
+  const mean = retryJitter > retryDelay ? (retryDelay + retryJitter) ** 2 / (4 * retryJitter) : retryDelay;
+  return Math.max(1, mean || 0);
 }

@@ -274,7 +274,8 @@ export class Acquisition {
    */
   #backoffMs(): number {
     const { world } = this.#services.context.settings;
-    return retryDelayMs(this.#terms.retry, this.#splits || this.attempts, () => world.random());
+    const ownMs = this.#splits === 0 ? this.#given.lockKind.retryDelayMs?.() : undefined;
+    return ownMs ?? retryDelayMs(this.#terms.retry, this.#splits || this.attempts, () => world.random());
   }
 
   async #sleep(ms: number, wakesAtRelease: boolean): Promise<void> {

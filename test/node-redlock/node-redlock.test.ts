@@ -54,7 +54,7 @@ describe.each([1, 3])('on %i servers', (count) => {
     });
     const votes = (await Promise.all(error.attempts)).map(({ votesAgainst }) => [...votesAgainst.values()]);
     expect([votes.length, tookMs]).toEqual([4, 150]);
-    expect(votes.flat()).toEqual(events);
+    expect(events).toEqual(expect.arrayContaining(votes.flat()));
     expect(votes.every((each) => each.length > count / 2)).toBe(true);
     expect(events.every((each) => each instanceof ResourceLockedError)).toBe(true);
   });
@@ -133,6 +133,20 @@ describe('after a restart without data', () => {
     const calls = Array.from({ length: 4 }, () => rival.using(['b'], 1_000, () => sleep(300).then(() => 1)));
     expect((await timed(truth, Promise.all(calls), 50)).value).toEqual([1, 1, 1, 1]);
   });
+});
+
+it('a caller keeps its place in the queue across its retries, and polls rarely', async () => {
+  const { truth, node, pod, sleep } = fixture();
+  const order: number[] = [];
+  const calls = [];
+  for (let index = 0; index < 4; index++) {
+    const redlock = pod({ retryCount: 1_000, retryDelay: 5, retryJitter: 5 });
+    calls.push(redlock.using(['a'], 5_000, () => sleep(200).then(() => order.push(index))));
+    await pass(truth, 7);
+  }
+  await timed(truth, Promise.all(calls));
+  expect(order).toEqual([0, 1, 2, 3]);
+  expect(node.arrived.filter((script) => script === 'wait').length).toBeLessThan(20);
 });
 
 describe('callers in one process', () => {

@@ -161,6 +161,11 @@ export class HeldLock implements Timed {
     return this.#context.settings.world.nowMs();
   }
 
+  /** When the current lease runs out, by the wall clock as it was when the lease began. */
+  get expiresAtMs(): number {
+    return this.#lease.since.wallMs + this.#lease.ttlMs - this.#lease.driftMs;
+  }
+
   get world(): World {
     return this.#context.settings.world;
   }

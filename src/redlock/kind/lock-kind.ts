@@ -49,6 +49,8 @@ export interface LockKind {
   refused(verdicts: readonly Verdict[]): Promise<boolean> | boolean;
   /** The maximum time to wait before the next round, even if the current holder's lock has a longer TTL remaining. */
   readonly longestWaitMs: number;
+  /** Replaces the `retry` option after any refusal but a split vote. */
+  retryDelayMs?(): number;
   /** Called when the acquisition has finished, with or without a lock. */
   over(isAcquired: boolean): void;
 }

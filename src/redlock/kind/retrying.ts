@@ -1,7 +1,8 @@
 /**
  * A mutex for callers of tidelock/node-redlock. Its holder may be the `redlock` package, which announces no release, and
  * any process may release it with a rebuilt lock. So a caller polls while it waits in the queue, and doesn't wait for a
- * holder in its own process locally. As in that package, a caller that wants several resources blocks nobody meanwhile.
+ * holder in its own process locally. As in that package, a caller that wants several resources doesn't block
+ * those that want only some of them.
  */
 import type { Verdict } from '../round/error.ts';
 import { type Ask, ExclusiveKind, type LockKind, type LockKindTerms, MAX_SILENCE_MS } from './lock-kind.ts';
@@ -31,11 +32,15 @@ export class RetryingKind implements LockKind {
     this.#exclusive = new ExclusiveKind(terms, undefined);
     this.#retrying = retrying;
     this.channels = this.#exclusive.channels;
-    this.queues = isSingle ? this.#exclusive.queues : [];
+    this.queues = isSingle ? this.#exclusive.queues : [JSON.stringify(this.channels)];
   }
 
   get longestWaitMs(): number {
     return Math.min(Math.max(this.#retrying.delayMs(), this.#isQueued ? QUEUED_POLL_MS : 0), MAX_SILENCE_MS);
+  }
+
+  retryDelayMs(): number {
+    return this.#retrying.delayMs();
   }
 
   ask(value: string): Ask {
