@@ -37,6 +37,7 @@ export class Operation implements Retrying {
    */
   readonly #failed: ExecutionStats[] = [];
   #latest: ExecutionStats | undefined;
+  #refusals = 0;
   #startMs = 0;
 
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
@@ -59,7 +60,7 @@ export class Operation implements Retrying {
     const retries = retriesOf(this.#settings);
     this.#startMs = this.#monotonicMs();
     // The call waits in the queue for as long as its retries would take. Its last attempt doesn't wait for anybody.
-    for (let waitMs = retries * meanDelayOf(this.#settings); ; waitMs = 0) {
+    for (let waitMs = retries * this.meanDelayMs; ; waitMs = 0) {
       try {
         const { held } = await this.#quorum.acquire(this.#names, duration, waitMs, this);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
@@ -69,7 +70,7 @@ export class Operation implements Retrying {
         return this.#granted(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
-        if (waitMs > 0) continue;
+        if (waitMs > 0 && (error.isContention || this.#refusals <= retries)) continue;
         this.#countAttempts(retries + 1);
         if (error.isContention && this.#quorum.clients.length > 1)
           await this.#quorum.settle(this.#names, duration);
@@ -78,17 +79,22 @@ export class Operation implements Retrying {
     }
   }
 
+  get meanDelayMs(): number {
+    return meanDelayOf(this.#settings);
+  }
+
   delayMs(): number {
     return delayOf(this.#settings, this.#quorum.locks.context.settings.world.random());
   }
 
   onRefusal(replies: readonly Reply[]): void {
+    this.#refusals++;
     this.#latest = this.#report(replies);
     this.#countAttempts(Math.min(this.#delaysBegun(), retriesOf(this.#settings)));
   }
 
   #delaysBegun(): number {
-    const delays = Math.floor((this.#monotonicMs() - this.#startMs) / meanDelayOf(this.#settings));
+    const delays = Math.floor((this.#monotonicMs() - this.#startMs) / this.meanDelayMs);
     return this.#latest === undefined ? delays : delays + 1;
   }
 

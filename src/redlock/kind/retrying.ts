@@ -11,6 +11,8 @@ import { type Ask, ExclusiveKind, type LockKind, type LockKindTerms, MAX_SILENCE
 export interface Retrying {
   /** Returns the time until the next attempt. */
   delayMs(): number;
+  /** The mean of `delayMs`. Retrying at this interval during an outage makes as many attempts as the caller asked for. */
+  readonly meanDelayMs: number;
   onRefusal(verdicts: readonly Verdict[]): void;
 }
 
@@ -40,7 +42,7 @@ export class RetryingKind implements LockKind {
   }
 
   retryDelayMs(): number {
-    return this.#retrying.delayMs();
+    return this.#retrying.meanDelayMs;
   }
 
   ask(value: string): Ask {
