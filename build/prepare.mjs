@@ -9,4 +9,5 @@ import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
 if (process.env.npm_command !== 'ci' && !existsSync('dist/index.d.cts'))
-  execSync('npm run build', { stdio: 'inherit' });
+  // Print to stderr, because `npm pack --json` prints its result to stdout.
+  execSync('npm run build', { stdio: ['inherit', 2, 2] });
