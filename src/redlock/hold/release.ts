@@ -70,6 +70,8 @@ class ClaimRelease implements Timed {
   readonly #resolve: (release: Release) => void;
   /** The reply of each instance, by index. */
   readonly #answers: unknown[] = [];
+  /** How many more replies each instance owes than the one to its first request. */
+  #repeats: number[] | undefined;
   readonly #endMs: number;
   readonly #resources: number;
   /** How many more instances must confirm the release before `wasHeld` is true. */
@@ -143,7 +145,7 @@ class ClaimRelease implements Timed {
    * Handles a reply, with a fast path for the usual case: a successful release that doesn't complete the quorum yet.
    */
   readonly #hear = (answer: unknown, index: number): void => {
-    if (answer === this.#resources && this.#missing > 1) {
+    if (answer === this.#resources && this.#missing > 1 && this.#repeats === undefined) {
       this.#missing--;
       this.#answers[index] = answer;
     } else this.#weigh(answer, index);
@@ -158,10 +160,17 @@ class ClaimRelease implements Timed {
   }
 
   #weigh(answer: unknown, index: number): void {
-    if (this.#isDecided) return;
+    if (this.#isDecided || this.#answers[index] !== undefined) return;
     const { instances, votes } = this.#context.quorum;
+    const isReleased = releasedIn(answer) === this.#resources;
+    const repeats = this.#repeats?.[index] ?? 0;
+    if (!isReleased && repeats > 0) {
+      // A repeated release can overtake the first, which then finds no lock.
+      (this.#repeats as number[])[index] = repeats - 1;
+      return;
+    }
     this.#answers[index] = answer;
-    if (releasedIn(answer) === this.#resources) this.#missing--;
+    if (isReleased) this.#missing--;
     else this.#others++;
     if (this.#missing === 0 || this.#others > instances - votes) this.#decide();
   }
@@ -183,7 +192,10 @@ class ClaimRelease implements Timed {
 
   /** Has the other instances publish the release, because the notifier has failed. */
   #notifyAgain(): void {
-    this.#sendToOthers(releaseRequest(this.#terms.lock.claim, 'always', 0), () => {});
+    const { asked, notifier, lock } = this.#terms;
+    this.#repeats ??= [];
+    for (const index of asked) if (index !== notifier) this.#repeats[index] = (this.#repeats[index] ?? 0) + 1;
+    this.#sendToOthers(releaseRequest(lock.claim, 'always', 0), this.#hear);
   }
 
   #sendToOthers(request: Request, listener: Listener): void {
