@@ -3,7 +3,9 @@
  * Run: npm run bench -- race
  */
 import { Redis } from 'ioredis';
-import { explore } from 'tidelock/race';
+
+const built = new URL('../dist/race.js', import.meta.url).href;
+const { explore } = (await import(built)) as typeof import('tidelock/race');
 
 const ROUNDS = 7;
 const shared = new Redis({ lazyConnect: true });

@@ -3,6 +3,7 @@
  * luckiest over the unluckiest, and commands an instance for each lock. Once as workers of one process, which
  * share a client, and once each with a client and connections of its own. With irregular arrivals, each worker pauses for a
  * random time after its release, so that the lock is wanted about as often as it can be had.
+ * With --one-server, it leaves out the runs on several servers.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -116,10 +117,10 @@ function print(instances: number, setting: Setting, runs: ReadonlyMap<string, re
 }
 
 const [name, setting, ...ports] = process.argv.slice(2);
-if (name !== undefined) {
-  process.stdout.write(JSON.stringify(await runsOf(name, setting as Setting, ports)));
+if (setting !== undefined) {
+  process.stdout.write(JSON.stringify(await runsOf(name as string, setting as Setting, ports)));
   process.exit();
 }
-await compare(3, 'shared');
-for (const instances of [5, 1])
+if (name !== '--one-server') await compare(3, 'shared');
+for (const instances of name === '--one-server' ? [1] : [1, 5])
   for (const each of ['each', 'irregular'] as const) await compare(instances, each);
