@@ -4,6 +4,7 @@ import { createClient } from 'redis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { type LockClient, LockUnavailable, Redlock } from '../../../src/redlock.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { RedisProcess } from '../../support/redis/redis-process.ts';
 import { until } from '../../support/until.ts';
@@ -117,9 +118,14 @@ const TROUBLES: readonly (readonly [string, (ends: Ends) => Promise<Trouble>, Re
   [
     'is a node of a cluster that knows no slots',
     async (ends) => ({
-      client: ioredis(ends, (await serverFor(ends, ['--cluster-enabled', 'yes'])).port, {
-        enableReadyCheck: false,
-      }),
+      client: ioredis(
+        ends,
+        (await serverFor(ends, ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())]))
+          .port,
+        {
+          enableReadyCheck: false,
+        },
+      ),
     }),
     /CLUSTERDOWN|CROSSSLOT/,
   ],
