@@ -99,8 +99,8 @@ export interface Instance {
    */
   close?(): void | Promise<void>;
   /**
-   * What any Redlock on this client last saw of each restart record. A new Redlock needs it to tell a server that has
-   * lost its data from a new one.
+   * The result of the last check of each restart record, by any Redlock on this client. A new Redlock needs it to tell
+   * a server that has lost its data from a new one.
    * @internal
    */
   readonly lastSeen?: Map<string, { readonly id: string; readonly since: string }>;

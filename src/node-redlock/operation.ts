@@ -2,6 +2,7 @@
  * Acquires, extends and releases locks with the retries, events and errors of the `redlock` package. Whether a lock is
  * held is decided by tidelock's locks alone.
  */
+import type { World } from '../base/world.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Retrying } from '../redlock/kind/retrying.ts';
 import { SHORTEST_TTL_MS } from '../redlock/quorum/option.ts';
@@ -26,6 +27,7 @@ import { delayOf, type FullSettings, meanDelayOf, retriesOf, type Settings } fro
 export class Operation implements Retrying {
   readonly #redlock: LockOwner;
   readonly #quorum: PlainQuorum;
+  readonly #world: World;
   readonly #settings: FullSettings;
   /** The resources as the caller passed them. */
   readonly #resources: string[];
@@ -43,6 +45,7 @@ export class Operation implements Retrying {
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
     this.#redlock = redlock;
     this.#quorum = quorum;
+    this.#world = quorum.locks.context.settings.world;
     this.#settings = settings;
     this.#resources = resources;
     this.#names =
@@ -51,14 +54,14 @@ export class Operation implements Retrying {
 
   async acquire(duration: number, given: Settings | undefined): Promise<Lock> {
     checkDuration(duration);
-    if (this.#names.length === 0) return this.#rebuilt('', this.#nowMs(), duration, given);
+    if (this.#names.length === 0) return this.#rebuilt('', this.#world.nowMs(), duration, given);
     if (this.#quorum.isCrossSlot(this.#names))
       throw noQuorum(
         [],
         new RangeError('the resources are in different hash slots: give them the same {hash tag}'),
       );
     const retries = retriesOf(this.#settings);
-    this.#startMs = this.#monotonicMs();
+    this.#startMs = this.#world.monotonicMs();
     // The call waits in the queue for as long as its retries would take. Its last attempt doesn't wait for anybody.
     for (let waitMs = retries * this.meanDelayMs; ; waitMs = 0) {
       try {
@@ -84,7 +87,7 @@ export class Operation implements Retrying {
   }
 
   delayMs(): number {
-    return delayOf(this.#settings, this.#quorum.locks.context.settings.world.random());
+    return delayOf(this.#settings, this.#world.random());
   }
 
   onRefusal(replies: readonly Reply[]): void {
@@ -94,24 +97,28 @@ export class Operation implements Retrying {
   }
 
   #delaysBegun(): number {
-    const delays = Math.floor((this.#monotonicMs() - this.#startMs) / this.meanDelayMs);
+    const delays = Math.floor((this.#world.monotonicMs() - this.#startMs) / this.meanDelayMs);
     return this.#latest === undefined ? delays : delays + 1;
   }
 
-  /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
   #countAttempts(count: number): void {
     if (this.#settings.retryCount === -1 || this.#failed.length >= count) return;
-    const { clients, locks } = this.#quorum;
-    const held = locks.instances.map((instance): Reply => ({ instance, kind: 'lost' }));
-    const stats = this.#latest ?? statsOf(clients, held, this.#names.length);
+    const stats = this.#latest ?? this.#votesWhileQueued();
     while (this.#failed.length < count) this.#failed.push(stats);
+  }
+
+  /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
+  #votesWhileQueued(): ExecutionStats {
+    const { clients, locks } = this.#quorum;
+    const replies = locks.instances.map((instance): Reply => ({ instance, kind: 'lost' }));
+    return statsOf(clients, replies, this.#names.length);
   }
 
   async extend(lock: Lock, duration: number): Promise<Lock> {
     checkDuration(duration);
     const held = this.#heldOf(lock);
     for (let attempt = 0; ; attempt++) {
-      if (lock.expiration < this.#nowMs()) throw alreadyExpired(held?.loss);
+      if (lock.expiration < this.#world.nowMs()) throw alreadyExpired(held?.loss);
       try {
         const replacement = await this.#extendOnce(lock, held, duration);
         lock.expiration = 0;
@@ -120,21 +127,22 @@ export class Operation implements Retrying {
         if (!(error instanceof LockUnavailable || error instanceof LockLost)) throw error;
         this.#fail(error.verdicts);
         if (error instanceof LockLost || attempt >= retriesOf(this.#settings)) throw this.#noQuorum(error);
-        await sleep(this.#quorum.locks.context.settings.world, this.delayMs());
+        await sleep(this.#world, this.delayMs());
       }
     }
   }
 
   /** A release that fails is repeated in the background, so it isn't retried here. */
   async release(lock: Lock): Promise<ExecutionResult> {
-    const start = this.#nowMs();
+    const start = this.#world.nowMs();
     const held = this.#heldOf(lock);
     lock.expiration = 0;
     let replies: readonly Reply[];
     if (held === undefined || held.isReleased)
       replies = await this.#changeRebuilt(lock, 0).catch((error: unknown) => {
-        if (error instanceof LockUnavailable) this.#fail(error.verdicts);
-        throw error instanceof LockUnavailable ? this.#noQuorum(error) : error;
+        if (!(error instanceof LockUnavailable)) throw error;
+        this.#fail(error.verdicts);
+        throw this.#noQuorum(error);
       });
     else {
       const { wasHeld, verdicts } = await held.release();
@@ -152,10 +160,10 @@ export class Operation implements Retrying {
       await held.extendTo(duration);
       return this.#granted(held, lock.settings);
     }
-    const startMs = this.#nowMs();
+    const startMs = this.#world.nowMs();
     await this.#changeRebuilt(lock, duration);
     const replacement = this.#rebuilt(lock.value, startMs, duration, lock.settings);
-    if (replacement.expiration <= this.#nowMs()) throw alreadyExpired();
+    if (replacement.expiration <= this.#world.nowMs()) throw alreadyExpired();
     return replacement;
   }
 
@@ -208,14 +216,6 @@ export class Operation implements Retrying {
 
   #noQuorum(cause?: Error): ExecutionError {
     return noQuorum(this.#failed, cause);
-  }
-
-  #monotonicMs(): number {
-    return this.#quorum.locks.context.settings.world.monotonicMs();
-  }
-
-  #nowMs(): number {
-    return this.#quorum.locks.context.settings.world.nowMs();
   }
 }
 

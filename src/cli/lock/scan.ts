@@ -91,6 +91,7 @@ async function readLocks(node: Node, found: readonly string[]): Promise<readonly
     node,
     shared.map(({ lock }) => ['ZRANGE', lock, '0', '-1', 'WITHSCORES']),
   );
+  const membersOf = new Map(shared.map((each, index) => [each, members[index]]));
   const nowMs = shared.length === 0 ? 0 : await timeOf(node);
   return keys.map((each, index) => {
     const [holder, counter] = values[index] ?? [];
@@ -98,7 +99,7 @@ async function readLocks(node: Node, found: readonly string[]): Promise<readonly
       each.lock,
       typeof holder === 'string'
         ? exclusiveHolder(holder, Number(ttls[index]))
-        : sharedHolder(members[shared.indexOf(each)] ?? [], Number(counter), nowMs),
+        : sharedHolder(membersOf.get(each) ?? [], Number(counter), nowMs),
     ];
   });
 }

@@ -70,7 +70,7 @@ class ClaimRelease implements Timed {
   readonly #resolve: (release: Release) => void;
   /** The reply of each instance, by index. */
   readonly #answers: unknown[] = [];
-  /** How many more replies each instance owes than the one to its first request. */
+  /** For each instance, the number of repeated releases whose replies may still show that it had the lock. */
   #repeats: number[] | undefined;
   readonly #endMs: number;
   readonly #resources: number;

@@ -37,7 +37,7 @@ export interface ForceReleaseOptions extends InspectOptions {
   readonly token: number;
 }
 
-/** What one instance reports about a lock. */
+/** A lock's holder according to one instance, or `'free'`. */
 export type Sighting = (LockHolder & { readonly value: string }) | 'free';
 
 /**
