@@ -80,3 +80,15 @@ function withClassNames(text: string): string {
     .replace(form, 'class $1')
     .replace(/\b_(\w+)\b/g, (own, name: string) => (names.has(name) ? name : own));
 }
+
+/** Built-ins that are used on hot paths, and that neither fake timers nor promise libraries replace. */
+const BUILT_INS =
+  /\b(?:Array|BigInt|Buffer|Float64Array|Int32Array|Map|Math|Number|Object|Set|String|Symbol|Uint8Array)\b/g;
+
+/**
+ * Returns a declaration that copies the built-ins in a file's text into local constants. In a `node:vm` context, such as
+ * a Jest test file, every read of a global goes through an interceptor, which makes it tens of times slower.
+ */
+export function bindBuiltIns(text: string): string {
+  return `const{${[...new Set(text.match(BUILT_INS))]}}=globalThis;`;
+}

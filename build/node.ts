@@ -9,7 +9,7 @@ import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
 import { CALLED, code, ENTRIES, PROGRAMS } from '../tsup.config.ts';
-import { asFunction, LATER, withLoader } from './chunk.ts';
+import { asFunction, bindBuiltIns, LATER, withLoader } from './chunk.ts';
 import { patchedFengari } from './fengari.ts';
 import { type Chunk, Files } from './files.ts';
 import { PACKAGES, PARTS } from './first-use.ts';
@@ -118,7 +118,7 @@ function writeChunks(): void {
       throw new Error(
         `engine.cjs is too large (${codeBytes} bytes). In first-use.ts, defer the modules that SET doesn't need`,
       );
-    writeFileSync(join(OUT, `part/${file}.cjs`), `"use strict";${text}`);
+    writeFileSync(join(OUT, `part/${file}.cjs`), `"use strict";${bindBuiltIns(text)}${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);
   }
   const elsewhere = [...chunks.keys()].filter((name) => files.fileOf(name) !== name);
