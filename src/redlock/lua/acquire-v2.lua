@@ -19,44 +19,37 @@ end
 -- The usual case: requests for one free resource each. It comes before the functions below are created, which would take
 -- half of the time, and writes the proposed token as it was received, because formatting a number costs as much as
 -- reading a key. It writes nothing for other requests; the code below handles them.
-local answers, requests, proposed = {}, (#ARGV - 3) / 4, 0
-if high_before and not until_ms and #KEYS == 2 + 3 * requests then
-  -- MGET returns nil for a key that isn't a string, such as a shared lock, and on Kvrocks, SET NX overwrites one.
-  local seen, others = redis.call('MGET', unpack(KEYS, 3)), redis.call('EXISTS', unpack(KEYS, 3))
-  for i = 1, 3 * requests do
-    others = seen[i] and others - 1 or others
-  end
-  for i = 1, others == 0 and requests or 0 do
-    local lock, arg = 3 * i, 4 * i + 1
-    if not seen[lock - 2] and not seen[lock] then
-      local counter, shown = tonumber(seen[lock - 1]), ARGV[arg + 2]
-      local token, last = tonumber(shown), counter or high
-      if last < floor then
-        last = floor
-      end
-      if token <= last then
-        token = last + 1
-        shown = string.format('%.0f', token)
-      end
-      -- This fails if an earlier request in this call has got the lock.
-      if redis.call('SET', KEYS[lock], ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
-        if counter and token <= high then
-          redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
-        else
-          redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
-          high = counter and token % 64 == 0 and token + 63 or token
-        end
-        answers[i] = shown
-        proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
-      end
+local answers, requests, granted, proposed = {}, (#ARGV - 3) / 4, 0, 0
+for i = 1, high_before and not until_ms and #KEYS == 2 + 3 * requests and requests or 0 do
+  local lock, counter, tombstone, arg = KEYS[3 * i], KEYS[3 * i + 1], KEYS[3 * i + 2], 4 * i + 1
+  -- EXISTS counts a repeated key twice, so 0 and 1 mean that the lock is free, and tell whether it has a counter.
+  local found = redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
+  local counted = found == 1 and redis.pcall('INCR', counter)
+  if found == 0 or type(counted) == 'number' then
+    -- 1 means that the counter has just expired, on a server whose clock keeps running during a script.
+    local shown, least = ARGV[arg + 2], counted and counted > 1 and counted or high + 1
+    local token = tonumber(shown)
+    if token < least or token <= floor then
+      token = math.max(least, floor + 1)
+      shown = string.format('%.0f', token)
+    end
+    if token ~= counted or token > high then
+      redis.call('SET', counter, shown, 'PX', idle_ms)
+    end
+    if token > high then
+      high = counted and token % 64 == 0 and token + 63 or token
+    end
+    if redis.call('SET', lock, ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
+      answers[i], granted = shown, granted + 1
+      proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
     end
   end
-  if proposed == requests then
-    if high > high_before then
-      redis.call('HSET', record, 'high', string.format('%.0f', high))
-    end
-    return requests
+end
+if granted == requests then
+  if high > high_before then
+    redis.call('HSET', record, 'high', string.format('%.0f', high))
   end
+  return proposed == requests and requests or table.concat(answers, '\n')
 end
 
 --- @include "part/refusal"
