@@ -37,6 +37,7 @@ export function commandClassOf(client: object): CommandClass | undefined {
 export type MakeEvalsha = (sha1: string, keys: readonly string[], args: readonly string[]) => object;
 
 const NAME = 'evalsha';
+const HEAD = separatorOf(NAME.length) + NAME;
 const OPTIONS = { replyEncoding: 'utf8' } as const;
 const NO_WORDS: readonly string[] = [];
 
@@ -105,7 +106,12 @@ function sharingText(Command: CommandClass): MakeEvalsha {
  * bytes instead.)
  */
 function encode(sha1: string, keys: readonly string[], args: readonly string[]): Encoded {
-  const words = [sha1, String(keys.length)].concat(keys, args);
+  // Indexed loops are faster than `concat`, which calls into V8's runtime.
+  const words = new Array<string>(2 + keys.length + args.length);
+  words[0] = sha1;
+  words[1] = String(keys.length);
+  for (let i = 0; i < keys.length; i++) words[2 + i] = keys[i] as string;
+  for (let i = 0; i < args.length; i++) words[2 + keys.length + i] = args[i] as string;
   let text = textOf(words, false);
   // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
   // with byte lengths if the result contains other characters.
@@ -113,11 +119,23 @@ function encode(sha1: string, keys: readonly string[], args: readonly string[]):
   return { sha1, keys, args, words, text };
 }
 
+/** The text between two words, by the length of the second. */
+const SEPARATORS = Array.from({ length: 256 }, (_, length) => separatorOf(length));
+
+function separatorOf(length: number): string {
+  return `\r\n$${length}\r\n`;
+}
+
+/** Uses `join`, which allocates one string. Concatenation would allocate one for each part, and then flatten them. */
 function textOf(words: readonly string[], countsBytes: boolean): string {
-  let text = `*${words.length + 1}\r\n$${NAME.length}\r\n${NAME}\r\n`;
+  const parts = new Array<string>(2 * words.length + 2);
+  parts[0] = `*${words.length + 1}${HEAD}`;
   for (let i = 0; i < words.length; i++) {
     const word = words[i] as string;
-    text += `$${countsBytes ? Buffer.byteLength(word) : word.length}\r\n${word}\r\n`;
+    const length = countsBytes ? Buffer.byteLength(word) : word.length;
+    parts[2 * i + 1] = length < SEPARATORS.length ? (SEPARATORS[length] as string) : separatorOf(length);
+    parts[2 * i + 2] = word;
   }
-  return text;
+  parts[2 * words.length + 1] = '\r\n';
+  return parts.join('');
 }

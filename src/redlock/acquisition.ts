@@ -324,7 +324,7 @@ export class Acquisition {
 
   #reportRefusal(error: unknown): void {
     if (this.#given.isCampaign && error instanceof LockUnavailable && error.isContention) return;
-    this.#services.context.reporter.report('refusal', () => ({
+    this.#services.context.reporter.refusals.report(() => ({
       kind: 'refusal',
       resources: this.#given.resources,
       reason: error instanceof LockUnavailable ? error.reason : 'aborted',

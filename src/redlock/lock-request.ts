@@ -47,9 +47,9 @@ export function parseRequest(
   return { resources, keys, terms };
 }
 
-/** Whether the request is for an ordinary mutex on one resource, by a caller that is willing to wait. */
+/** Whether the request is for an ordinary mutex on one resource. */
 export function isPlainMutex({ terms, keys }: LockRequest): boolean {
-  return !terms.isShared && terms.permits === 0 && !terms.isFair && keys.length === 1 && terms.waitMs > 0;
+  return !terms.isShared && terms.permits === 0 && !terms.isFair && keys.length === 1;
 }
 
 /**
@@ -69,7 +69,7 @@ export function kindOf(context: QuorumContext, request: LockRequest, nextName: (
   };
   if (keys.length > 1 && waitMs > 0 && !terms.isFair) return new GatherKind(context, given, want);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
-  const queued = isPlainMutex(request) && !settings.waitForDisk ? keys[0] : undefined;
+  const queued = isPlainMutex(request) && waitMs > 0 && !settings.waitForDisk ? keys[0] : undefined;
   const exclusive = new ExclusiveKind(given, waitMs === 0 ? undefined : want, queued);
   return terms.isFair ? new FairKind(context, exclusive, { keys, ttlMs, waiter: nextName() }) : exclusive;
 }

@@ -17,6 +17,7 @@
  *
  * test/model checks all of this together, by exhaustive search.
  */
+
 import type { Instance } from '../client/instance.ts';
 import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
@@ -24,6 +25,7 @@ import { ReentrantLocks } from './hold/reentrant.ts';
 import { scopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
 import type { ResourceKeys } from './instance/key.ts';
+import { LinkedList } from './instance/linked-list.ts';
 import { acquireRequest, type Claim, releaseRequest } from './instance/request.ts';
 import { AdoptedKind } from './kind/adopted.ts';
 import type { LockKind } from './kind/lock-kind.ts';
@@ -37,7 +39,7 @@ import { LockUnavailable } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { keepAlive, type LockCallback, runWhileHeld, scoped } from './using.ts';
-import { LocalQueue } from './wait/local-queue.ts';
+import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { inboxOf, parseHandOver } from './wait/queue-place.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
@@ -61,12 +63,12 @@ interface Running {
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
-  readonly #held = new Set<HeldLock>();
+  readonly #held = new LinkedList<HeldLock>();
   readonly #running = new Set<Running>();
   readonly #owner: HeldLockOwner = {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
-      this.#held.delete(held);
+      if (held.ownerLink !== undefined) this.#held.remove(held.ownerLink);
       // Check once more whether any instance needs recovery. The instances that were too slow to be part of the quorum
       // have replied by now.
       this.#recover(held.won);
@@ -93,7 +95,7 @@ export class QuorumLocks {
   ) {
     const context = buildContext(instances, options, without, {
       onReconnect: () => {
-        for (const held of [...this.#held]) held.reassert();
+        for (const held of this.#held.toArray()) held.reassert();
       },
       onGrace: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
@@ -125,8 +127,7 @@ export class QuorumLocks {
 
   /** Returns the lock with this value, if this object holds it. */
   findHeld(value: string): HeldLock | undefined {
-    for (const held of this.#held) if (held.value === value) return held;
-    return undefined;
+    return this.#held.toArray().find((held) => held.value === value);
   }
 
   /** @throws LockUnavailable if the lock isn't acquired in time */
@@ -210,9 +211,7 @@ export class QuorumLocks {
    * Acquisition and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
    */
   #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
-    const turn = this.#seemsUncontended(request)
-      ? this.#services.localQueue.enterNow(request.resources)
-      : undefined;
+    const turn = this.#turnIfUncontended(request);
     if (turn === undefined) {
       resolve(this.#reenter(request) ?? this.#negotiate(request, this.#kindOf(request)));
       return;
@@ -237,15 +236,19 @@ export class QuorumLocks {
     });
   }
 
-  #seemsUncontended(request: LockRequest): boolean {
+  /** Takes the caller's turn in this process if the request qualifies for the fast path. */
+  #turnIfUncontended(request: LockRequest): Turn | undefined {
     const { reporter } = this.context;
-    const { releaseFeed, client } = this.#services;
-    if (!isPlainMutex(request) || request.terms.reentrant) return false;
+    const { releaseFeed, localQueue, client } = this.#services;
+    if (!isPlainMutex(request) || request.terms.reentrant) return undefined;
     // Skip the fast path if there are event listeners, because they expect to be called in the caller's async context.
-    if (reporter.isHeard('round') || reporter.isHeard('grant')) return false;
-    if (!releaseFeed.isActive) return true;
-    const keys = request.keys[0] as ResourceKeys;
-    return !releaseFeed.isOpen(inboxOf(keys, client)) && releaseFeed.yieldMs([keys.lock]) <= 0;
+    if (reporter.rounds.isHeard || reporter.grants.isHeard) return undefined;
+    if (request.terms.waitMs === 0) return NO_TURN;
+    if (releaseFeed.isActive) {
+      const keys = request.keys[0] as ResourceKeys;
+      if (releaseFeed.isOpen(inboxOf(keys, client)) || releaseFeed.yieldMs([keys.lock]) > 0) return undefined;
+    }
+    return localQueue.enterNow(request.resources);
   }
 
   #firstRound({ resources, keys, terms }: LockRequest): RoundRunner {
@@ -314,8 +317,8 @@ export class QuorumLocks {
       wasFree,
       owner: this.#owner,
     });
-    this.#held.add(held);
-    reporter.report('grant', () => {
+    held.ownerLink = this.#held.add(held);
+    reporter.grants.report(() => {
       const { value, token, remainingMs } = held;
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
     });
@@ -385,7 +388,7 @@ export class QuorumLocks {
     cancellations.close();
     sharedTimer.cancelAll();
     this.#services.recovery.close();
-    const held = [...this.#held];
+    const held = this.#held.toArray();
     const running = [...this.#running];
     const withCallback = new Set(running.map((call) => call.held));
     const others = waitsForLocks ? held.filter((each) => !withCallback.has(each)) : [];
@@ -398,7 +401,7 @@ export class QuorumLocks {
       await Promise.all(held.map((each) => (each.isHeld ? undefined : each.release())));
     }
     renewals.close();
-    await Promise.all([...this.#held].map((held) => held.release()));
+    await Promise.all(this.#held.toArray().map((held) => held.release()));
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.over(), endOfTurn.over()]); // Flushes the releases queued by the steps above.

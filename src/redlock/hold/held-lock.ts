@@ -5,7 +5,9 @@
  * It is long because extensions, transfers and the release all race with the deadline, so one class has to manage them
  * all.
  */
+
 import type { Timer, World } from '../../base/world.ts';
+import type { Link } from '../instance/linked-list.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
 import { minValidityOf, patienceOf, SHORTEST_TTL_MS, signalOf, ttlOf } from '../quorum/option.ts';
@@ -98,6 +100,9 @@ export class HeldLock implements Timed {
    * locks are released before then.
    */
   readonly dueAtMs: number;
+  timerLink: Timed['timerLink'];
+  /** The lock's position in its owner's list of held locks. */
+  ownerLink: Link<HeldLock> | undefined;
   readonly #context: QuorumContext;
   /** Whether the lock has been transferred to another process. */
   isTransferred = false;
@@ -324,21 +329,21 @@ export class HeldLock implements Timed {
       const at = momentOf(this.#context.settings.world);
       // Send the release requests before updating the local state, so that the instances can process them in the
       // meantime.
-      this.#releasing = this.#context.reporter.isHeard('release')
-        ? reportRelease(this.#context, this, {
-            at,
-            hadEnded: this.#ending !== undefined,
-            run: () => this.#releaseClaim(at),
-          })
-        : this.#quietRelease(at);
+      const { releases } = this.#context.reporter;
+      if (releases.isHeard) {
+        const run = () => this.#releaseClaim(at);
+        this.#releasing = reportRelease(this.#context, this, {
+          at,
+          hadEnded: this.#ending !== undefined,
+          run,
+        });
+      } else {
+        releases.count++;
+        this.#releasing = this.#releaseClaim(at);
+      }
       this.#end('released', [], at);
     }
     return this.#releasing;
-  }
-
-  #quietRelease(at: Moment): Promise<Release> {
-    this.#context.reporter.count('release');
-    return this.#releaseClaim(at);
   }
 
   #releaseClaim({ monotonicMs }: Moment): Promise<Release> {

@@ -31,7 +31,7 @@ export async function reportRelease(
   const describe = ({ wasHeld }: Release) => ({ was_held: wasHeld, token });
   const release = await reporter.span({ operation: 'release', resources, describe }, run);
   const heldMs = elapsedMs(won.lease.since, at);
-  reporter.report('release', () => ({
+  reporter.releases.report(() => ({
     kind: 'release',
     resources,
     value,
@@ -49,7 +49,7 @@ export function reportExtension(
   { runner, outcome }: { readonly runner: RoundRunner; readonly outcome: ExtensionEvent['outcome'] },
 ): void {
   const { resources, value, token } = lock;
-  reporter.report('extension', () => ({
+  reporter.extensions.report(() => ({
     kind: 'extension',
     resources,
     value,
@@ -70,5 +70,5 @@ export function reportLoss(
   if (reason === 'released') return;
   const { resources, value, token, won } = lock;
   const heldMs = elapsedMs(won.lease.since, at);
-  reporter.report('loss', () => ({ kind: 'loss', resources, value, token, reason, heldMs, verdicts }));
+  reporter.losses.report(() => ({ kind: 'loss', resources, value, token, reason, heldMs, verdicts }));
 }

@@ -65,6 +65,7 @@ class ClaimRelease implements Timed {
    * becomes the deadline for all instances.
    */
   dueAtMs: number;
+  timerLink: Timed['timerLink'];
   readonly #context: QuorumContext;
   readonly #terms: ReleaseTerms;
   readonly #resolve: (release: Release) => void;
@@ -96,10 +97,10 @@ class ClaimRelease implements Timed {
    * the lock already free on the other instances.
    */
   send(): void {
-    const { lock, notifier, ttlMs, isUncontended } = this.#terms;
+    const { lock, asked, notifier, ttlMs, isUncontended } = this.#terms;
     const requestOf = isUncontended ? unlockRequest : releaseRequest;
     const { claim } = lock;
-    this.#sendToOthers(requestOf(claim, 'queue', ttlMs), this.#hear);
+    if (asked.length > 1) this.#sendToOthers(requestOf(claim, 'queue', ttlMs), this.#hear);
     this.#send(notifier, requestOf(claim, 'if-held', ttlMs), (answer, index) =>
       this.#hearNotifier(answer, index),
     );

@@ -46,9 +46,18 @@ export type HeadsBySign = (sign: Sign) => CallHeads;
  * @param record the key of the instance's restart record, which is ignored if the script doesn't need it
  */
 export function wordsOf(request: Request, head: CallHead, record: string): CallWords {
-  // `concat` is faster than spreading until V8 has optimised this function, and much quicker to optimise.
-  const first = head.keys === 'witness' ? [record, witnessKey(record)] : head.keys ? [record] : [];
-  return { head, keys: first.concat(request.keys), args: head.args.concat(request.args) };
+  const keys = head.keys === 'witness' ? [record, witnessKey(record)] : head.keys ? [record] : NO_KEYS;
+  return { head, keys: concat(keys, request.keys), args: concat(head.args, request.args) };
+}
+
+const NO_KEYS: readonly string[] = [];
+
+/** Faster for short arrays than spreading or `Array.prototype.concat`, which calls into V8's runtime. */
+function concat(first: readonly string[], second: readonly string[]): readonly string[] {
+  const all = new Array<string>(first.length + second.length);
+  for (let i = 0; i < first.length; i++) all[i] = first[i] as string;
+  for (let i = 0; i < second.length; i++) all[first.length + i] = second[i] as string;
+  return all;
 }
 
 /** Concatenates a batch of requests, and caches the result for the other instances that get the same batch. */

@@ -2,7 +2,9 @@
  * One timer for all timeouts of a quorum. Most requests are answered long before they time out, so no timer is set or
  * cleared per request. Instead, while anything is waiting, the timer fires periodically and checks what is due.
  */
+
 import type { Timer, World } from '../../base/world.ts';
+import { type Link, LinkedList } from './linked-list.ts';
 
 const KEEPS_ALIVE = { keepsAlive: true };
 /** How early a timer may fire, as measured by the monotonic clock. */
@@ -23,6 +25,8 @@ const BUSY_MS = 1;
 export interface Timed {
   /** The time at which the timeout expires, on the monotonic clock. */
   readonly dueAtMs: number;
+  /** The operation's position in the timer's list while it is scheduled. Only SharedTimer sets it. */
+  timerLink?: Link<Timed> | undefined;
   /** Called once, when the timeout expires. */
   onDue(): void;
   /** Cancels the operation because the Redlock is closing. */
@@ -33,7 +37,7 @@ export class SharedTimer {
   /** Set by `fireAll`. From then on, operations must not extend their timeouts. */
   isClosing = false;
   readonly #world: World;
-  readonly #waiting = new Set<Timed>();
+  readonly #waiting = new LinkedList<Timed>();
   #timer: Timer | undefined;
   /** The time at which the timer will fire, or Infinity if no timer is set. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
@@ -44,24 +48,26 @@ export class SharedTimer {
 
   /** Schedules `timed`, and keeps the process alive until it is due. */
   add(timed: Timed): void {
-    this.#waiting.add(timed);
+    timed.timerLink ??= this.#waiting.add(timed);
     if (timed.dueAtMs < this.#wakesAtMs) this.#wakeAt(timed.dueAtMs);
   }
 
   delete(timed: Timed): void {
-    this.#waiting.delete(timed);
+    if (timed.timerLink === undefined) return;
+    this.#waiting.remove(timed.timerLink);
+    timed.timerLink = undefined;
   }
 
   /** Cancels all operations that support it. */
   cancelAll(): void {
-    for (const timed of [...this.#waiting]) timed.cancel?.();
+    for (const timed of this.#waiting.toArray()) timed.cancel?.();
   }
 
   /** Times out all waiting operations now. */
   fireAll(): void {
     this.isClosing = true;
-    const waiting = [...this.#waiting];
-    this.#waiting.clear();
+    const waiting = this.#waiting.toArray();
+    for (const timed of waiting) this.delete(timed);
     for (const timed of waiting) timed.onDue();
   }
 
@@ -99,20 +105,18 @@ export class SharedTimer {
   }
 
   #fireDue(nowMs: number): void {
-    // Fire each operation at most once per check. Otherwise, under a manual clock, an operation that reschedules itself
-    // from `onDue` would keep this loop running forever.
-    const fired = new Set<Timed>();
-    for (const timed of this.#waiting) {
-      if (timed.dueAtMs > nowMs || fired.has(timed)) continue;
-      fired.add(timed);
-      this.#waiting.delete(timed);
+    // An operation that is scheduled from `onDue` waits for the next check. Otherwise, under a manual clock, one that
+    // reschedules itself would keep this loop running forever.
+    for (const timed of this.#waiting.toArray()) {
+      if (timed.dueAtMs > nowMs || timed.timerLink === undefined) continue;
+      this.delete(timed);
       timed.onDue();
     }
   }
 
   #wakeForNext(): void {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { dueAtMs } of this.#waiting) nextMs = Math.min(nextMs, dueAtMs);
+    for (const { dueAtMs } of this.#waiting.toArray()) nextMs = Math.min(nextMs, dueAtMs);
     this.#wakesAtMs = Number.POSITIVE_INFINITY;
     if (nextMs < Number.POSITIVE_INFINITY) this.#wakeAt(nextMs);
   }

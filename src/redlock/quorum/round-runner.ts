@@ -83,6 +83,7 @@ export class RoundRunner implements Timed {
    * already asked are considered overdue.
    */
   dueAtMs = 0;
+  timerLink: Timed['timerLink'];
   #timeouts = 0;
   #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
   /**
@@ -168,7 +169,8 @@ export class RoundRunner implements Timed {
   get notifier(): number {
     if (this.#round !== undefined) return notifierOf(this.#round);
     // Choose the same instance for all locks that were requested together, so that their releases are batched too.
-    const last = this.#terms.asked.at(-1) ?? 0;
+    const { asked } = this.#terms;
+    const last = asked[asked.length - 1] ?? 0;
     return this.#granted.includes(last) ? last : (this.#granted[0] ?? 0);
   }
 
@@ -300,7 +302,7 @@ export class RoundRunner implements Timed {
 
   /** Reports the decided round of an acquisition. @param attempt counts from 1 */
   report(resources: readonly string[], attempt: number): void {
-    this.#context.reporter.report('round', () => ({
+    this.#context.reporter.rounds.report(() => ({
       kind: 'round',
       resources,
       value: this.claim.value,

@@ -44,60 +44,66 @@ export interface LockTelemetry {
   record(event: LockEvent): void;
 }
 
-type Kind = keyof LockEvents;
+/** Counts and reports the events of one kind. */
+class Events<Event extends LockEvent> {
+  count = 0;
+  readonly #channel: Channel;
+  readonly #telemetry: LockTelemetry | undefined;
 
-const PLURALS = {
-  round: 'rounds',
-  grant: 'grants',
-  refusal: 'refusals',
-  extension: 'extensions',
-  loss: 'losses',
-  release: 'releases',
-} as const satisfies Record<Kind, keyof LockCounters>;
+  constructor(kind: Event['kind'], telemetry: LockTelemetry | undefined) {
+    this.#channel = channel(LOCK_CHANNELS[kind]);
+    this.#telemetry = telemetry;
+  }
+
+  /**
+   * Whether there is a listener. An event with a listener must be reported in the caller's async context, which costs
+   * extra promises.
+   */
+  get isHeard(): boolean {
+    return this.#telemetry !== undefined || this.#channel.hasSubscribers;
+  }
+
+  /** Reports an event. The event object is only created if there is a listener. */
+  report(make: () => Event): void {
+    this.count++;
+    if (this.#telemetry === undefined && !this.#channel.hasSubscribers) return;
+    const event = make();
+    this.#channel.publish(event);
+    this.#telemetry?.record(event);
+  }
+}
 
 export class EventReporter {
   readonly hasSpans: boolean;
+  readonly rounds: Events<LockEvents['round']>;
+  readonly grants: Events<LockEvents['grant']>;
+  readonly refusals: Events<LockEvents['refusal']>;
+  readonly extensions: Events<LockEvents['extension']>;
+  readonly losses: Events<LockEvents['loss']>;
+  readonly releases: Events<LockEvents['release']>;
   readonly #telemetry: LockTelemetry | undefined;
-  readonly #channels: Readonly<Record<Kind, Channel>>;
-  readonly #counts = { rounds: 0, grants: 0, refusals: 0, extensions: 0, losses: 0, releases: 0 };
 
   constructor(telemetry: LockTelemetry | undefined) {
     this.hasSpans = telemetry !== undefined;
     this.#telemetry = telemetry;
-    this.#channels = {
-      round: channel(LOCK_CHANNELS.round),
-      grant: channel(LOCK_CHANNELS.grant),
-      refusal: channel(LOCK_CHANNELS.refusal),
-      extension: channel(LOCK_CHANNELS.extension),
-      loss: channel(LOCK_CHANNELS.loss),
-      release: channel(LOCK_CHANNELS.release),
-    };
+    this.rounds = new Events('round', telemetry);
+    this.grants = new Events('grant', telemetry);
+    this.refusals = new Events('refusal', telemetry);
+    this.extensions = new Events('extension', telemetry);
+    this.losses = new Events('loss', telemetry);
+    this.releases = new Events('release', telemetry);
   }
 
   counters(held: number): LockCounters {
-    return { ...this.#counts, held };
-  }
-
-  /**
-   * Whether this kind of event has a listener. An event with a listener must be reported in the caller's async context,
-   * which costs extra promises.
-   */
-  isHeard(kind: Kind): boolean {
-    return this.hasSpans || this.#channels[kind].hasSubscribers;
-  }
-
-  /** Counts an event that nobody listens to. */
-  count(kind: Kind): void {
-    this.#counts[PLURALS[kind]]++;
-  }
-
-  /** Reports an event. The event object is only created if there is a listener. */
-  report<K extends Kind>(kind: K, make: () => LockEvents[K]): void {
-    this.count(kind);
-    if (!this.isHeard(kind)) return;
-    const event = make();
-    this.#channels[kind].publish(event);
-    this.#telemetry?.record(event);
+    return {
+      rounds: this.rounds.count,
+      grants: this.grants.count,
+      refusals: this.refusals.count,
+      extensions: this.extensions.count,
+      losses: this.losses.count,
+      releases: this.releases.count,
+      held,
+    };
   }
 
   /** Runs an operation, inside a span if there is telemetry. */

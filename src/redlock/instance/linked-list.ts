@@ -1,0 +1,43 @@
+/**
+ * A doubly linked list, for collections that every lock joins and leaves. A Set is several times slower at that: it
+ * creates a hash for each new object, and reallocates its table whenever it becomes empty.
+ */
+
+/** A value's position in a list. */
+export interface Link<Value> {
+  readonly value: Value;
+  previous: Link<Value> | undefined;
+  next: Link<Value> | undefined;
+}
+
+export class LinkedList<Value> {
+  size = 0;
+  #last: Link<Value> | undefined;
+
+  /** Appends a value, and returns the link with which to remove it. */
+  add(value: Value): Link<Value> {
+    const previous = this.#last;
+    const link: Link<Value> = { value, previous, next: undefined };
+    if (previous !== undefined) previous.next = link;
+    this.#last = link;
+    this.size++;
+    return link;
+  }
+
+  /** Removes a value. Each link must only be removed once. */
+  remove(link: Link<Value>): void {
+    const { previous, next } = link;
+    if (previous !== undefined) previous.next = next;
+    if (next !== undefined) next.previous = previous;
+    else this.#last = previous;
+    link.previous = link.next = undefined;
+    this.size--;
+  }
+
+  /** Returns the values, in the order in which they were added. */
+  toArray(): Value[] {
+    const values: Value[] = [];
+    for (let link = this.#last; link !== undefined; link = link.previous) values.push(link.value);
+    return values.reverse();
+  }
+}
