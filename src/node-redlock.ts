@@ -7,7 +7,7 @@ import { RealWorld } from './base/world.ts';
 import type { LockClient } from './client/to-instance.ts';
 import * as errors from './node-redlock/error.ts';
 import * as locks from './node-redlock/lock.ts';
-import { checkDuration, Operation } from './node-redlock/operation.ts';
+import { checkDuration, Operation, UnfinishedReleases } from './node-redlock/operation.ts';
 import { type CallbackClient, sharedQuorum } from './node-redlock/plain-quorum.ts';
 import { type RedlockAbortSignal, type RedlockUsingContext, Renewal } from './node-redlock/renewal.ts';
 import { type FullSettings, initialSettings, type Settings, withSettings } from './node-redlock/settings.ts';
@@ -60,7 +60,7 @@ export class Redlock extends EventEmitter {
   /** The settings, with all defaults filled in. */
   readonly settings: FullSettings;
   /** @internal */
-  readonly [RELEASES] = new Set<Promise<unknown>>();
+  readonly [RELEASES] = new UnfinishedReleases();
 
   /**
    * @param clients One client for each independent Redis server or cluster.
@@ -129,11 +129,9 @@ export class Redlock extends EventEmitter {
    */
   release(lock: locks.Lock | locks.Lock4, settings?: Settings): Promise<errors.ExecutionResult> {
     if (locks.isLock4(lock)) return this.unlock(lock, settings as undefined) as Promise<never>;
-    const released = start(this, lock.resources, settings ?? lock.settings, (operation) =>
-      operation.release(lock),
+    return start(this, lock.resources, settings ?? lock.settings, (operation) =>
+      operation.release(lock, this[RELEASES]),
     );
-    const pending = this[RELEASES].add(released);
-    return released.finally(() => pending.delete(released));
   }
 
   /**
@@ -190,7 +188,7 @@ export class Redlock extends EventEmitter {
   quit(callback?: locks.Callback<void>): Promise<void> {
     const quitAll = async (): Promise<unknown> => {
       // Requests are batched, so QUIT could overtake a release that the caller hasn't awaited.
-      if (this[RELEASES].size > 0) await Promise.allSettled(this[RELEASES]);
+      if (this[RELEASES].size > 0) await Promise.allSettled(this[RELEASES].toArray());
       // redlock 4 resolves to the replies, although the types of all versions say `void`.
       return Promise.all([...this.clients].map((client) => client.quit?.()));
     };
@@ -257,7 +255,7 @@ function start<T>(
 ): Promise<T> {
   try {
     const settings = withSettings(redlock.settings, given);
-    const quorum = sharedQuorum([...redlock.clients], settings);
+    const quorum = sharedQuorum(redlock.clients, settings);
     return run(new Operation(redlock, quorum, settings, resources as string[]));
   } catch (error) {
     return Promise.reject(error);

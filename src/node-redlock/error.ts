@@ -105,7 +105,8 @@ export function statsOf(
 ): ExecutionStats {
   const votesFor = new Set<Client>();
   const votesAgainst = new Map<Client, Error>();
-  for (const [index, reply] of replies.entries()) {
+  for (let index = 0; index < replies.length; index++) {
+    const reply = replies[index] as Reply;
     const client = clients[index] as Client;
     const error = objectionOf(reply, resources);
     if (error !== undefined) votesAgainst.set(client, error);

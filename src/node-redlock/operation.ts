@@ -2,8 +2,10 @@
  * Acquires, extends and releases locks with the retries, events and errors of the `redlock` package. Whether a lock is
  * held is decided by tidelock's locks alone.
  */
+
 import type { World } from '../base/world.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
+import { LinkedList } from '../redlock/instance/linked-list.ts';
 import type { Retrying } from '../redlock/kind/retrying.ts';
 import { SHORTEST_TTL_MS } from '../redlock/quorum/option.ts';
 import { driftOf } from '../redlock/quorum/quorum-context.ts';
@@ -22,6 +24,9 @@ import {
 import { GRANT, Lock, type LockOwner, parseValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import { delayOf, type FullSettings, meanDelayOf, retriesOf, type Settings } from './settings.ts';
+
+/** The releases that `quit` has to wait for. */
+export class UnfinishedReleases extends LinkedList<Promise<unknown>> {}
 
 /** One call of `acquire`, `extend` or `release`. */
 export class Operation implements Retrying {
@@ -133,26 +138,32 @@ export class Operation implements Retrying {
   }
 
   /** A release that fails is repeated in the background, so it isn't retried here. */
-  async release(lock: Lock): Promise<ExecutionResult> {
+  async release(lock: Lock, pending: UnfinishedReleases): Promise<ExecutionResult> {
     const start = this.#world.nowMs();
     const held = this.#heldOf(lock);
     lock.expiration = 0;
-    let replies: readonly Reply[];
-    if (held === undefined || held.isReleased)
-      replies = await this.#changeRebuilt(lock, 0).catch((error: unknown) => {
-        if (!(error instanceof LockUnavailable)) throw error;
-        this.#fail(error.verdicts);
-        throw this.#noQuorum(error);
-      });
-    else {
-      const { wasHeld, verdicts } = await held.release();
-      replies = verdicts;
-      if (!wasHeld) {
-        this.#fail(verdicts);
-        throw this.#noQuorum();
-      }
+    const releasing = held === undefined || held.isReleased ? this.#releaseRebuilt(lock) : held.release();
+    const link = pending.add(releasing);
+    try {
+      const { wasHeld, verdicts } = await releasing;
+      if (wasHeld) return { attempts: [Promise.resolve(this.#report(verdicts))], start };
+      this.#fail(verdicts);
+      throw this.#noQuorum();
+    } finally {
+      pending.remove(link);
     }
-    return { attempts: [Promise.resolve(this.#report(replies))], start };
+  }
+
+  async #releaseRebuilt(
+    lock: Lock,
+  ): Promise<{ readonly wasHeld: true; readonly verdicts: readonly Reply[] }> {
+    try {
+      return { wasHeld: true, verdicts: await this.#changeRebuilt(lock, 0) };
+    } catch (error) {
+      if (!(error instanceof LockUnavailable)) throw error;
+      this.#fail(error.verdicts);
+      throw this.#noQuorum(error);
+    }
   }
 
   async #extendOnce(lock: Lock, held: HeldLock | undefined, duration: number): Promise<Lock> {
@@ -207,6 +218,7 @@ export class Operation implements Retrying {
   /** Emits an event for each vote against. */
   #report(replies: readonly Reply[]): ExecutionStats {
     const stats = statsOf(this.#quorum.clients, replies, this.#names.length);
+    if (stats.votesAgainst.size === 0) return stats;
     for (const error of stats.votesAgainst.values()) {
       if (this.#redlock.listenerCount('error') > 0) this.#redlock.emit('error', error);
       if (!(error instanceof ResourceLockedError)) this.#redlock.emit('clientError', error);

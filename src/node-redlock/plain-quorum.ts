@@ -136,31 +136,43 @@ export class PlainQuorum {
   }
 }
 
+/** The settings that a quorum depends on. The others can differ from call to call. */
+type QuorumSettings = {
+  readonly [Name in 'driftFactor' | 'db' | 'restart' | 'quarantineNewServers']: FullSettings[Name];
+};
+
 /** A trie with one level for each client, so that an entry is collected with any of its clients. */
 interface Known {
   readonly next: WeakMap<object, Known>;
-  readonly bySettings: Map<string, PlainQuorum>;
+  readonly quorums: (QuorumSettings & { readonly quorum: PlainQuorum })[];
 }
 
-const known: Known = { next: new WeakMap(), bySettings: new Map() };
+const known: Known = { next: new WeakMap(), quorums: [] };
 
 /** Returns the quorum of these clients. Many services create a `Redlock` for every call, and all of them share it. */
 export function sharedQuorum(
-  clients: readonly Client[],
+  clients: Iterable<Client>,
   settings: FullSettings,
-  tuning: Tuning = {},
+  tuning?: Tuning,
 ): PlainQuorum {
   let node = known;
-  for (const client of clients) {
-    if (Object(client) !== client) throw new TypeError(`Redlock needs Redis clients, got ${String(client)}`);
-    const next = node.next.get(client) ?? { next: new WeakMap(), bySettings: new Map() };
-    node.next.set(client, next);
-    node = next;
+  for (const client of clients) node = node.next.get(client) ?? addLevel(node, client);
+  const { driftFactor, db, restart, quarantineNewServers } = settings;
+  for (let i = 0; i < node.quorums.length; i++) {
+    const entry = node.quorums[i] as Known['quorums'][number];
+    const isSame = entry.driftFactor === driftFactor && entry.db === db && entry.restart === restart;
+    if (isSame && entry.quarantineNewServers === quarantineNewServers) return entry.quorum;
   }
-  const name = `${settings.driftFactor} ${settings.db} ${settings.restart} ${settings.quarantineNewServers}`;
-  const quorum = node.bySettings.get(name) ?? new PlainQuorum(clients, settings, tuning);
-  node.bySettings.set(name, quorum);
+  const quorum = new PlainQuorum([...clients], settings, tuning ?? {});
+  node.quorums.push({ driftFactor, db, restart, quarantineNewServers, quorum });
   return quorum;
+}
+
+function addLevel(node: Known, client: Client): Known {
+  if (Object(client) !== client) throw new TypeError(`Redlock needs Redis clients, got ${String(client)}`);
+  const next: Known = { next: new WeakMap(), quorums: [] };
+  node.next.set(client, next);
+  return next;
 }
 
 function databaseOf({ options }: Client): number {
