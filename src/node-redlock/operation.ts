@@ -2,7 +2,6 @@
  * Acquires, extends and releases locks with the retries, events and errors of the `redlock` package. Whether a lock is
  * held is decided by tidelock's locks alone.
  */
-
 import type { World } from '../base/world.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import { LinkedList } from '../redlock/instance/linked-list.ts';
@@ -68,12 +67,14 @@ export class Operation implements Retrying {
     const retries = retriesOf(this.#settings);
     this.#startMs = this.#world.monotonicMs();
     // The call waits in the queue for as long as its retries would take. Its last attempt doesn't wait for anybody.
-    for (let waitMs = retries * this.meanDelayMs; ; waitMs = 0) {
+    const firstWaitMs = retries * this.meanDelayMs;
+    for (let waitMs = firstWaitMs; ; waitMs = 0) {
       try {
         const { held } = await this.#quorum.acquire(this.#names, duration, waitMs, this);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
         held.terms.turn.leave();
-        if (!held.terms.wasFree) this.#countAttempts(Math.min(this.#delaysBegun(), retries));
+        const hasWaited = !held.terms.wasFree || waitMs < firstWaitMs;
+        if (hasWaited) this.#countAttempts(Math.min(this.#delaysBegun(), retries));
         if (held.won.hasRefusal) this.#report(held.verdicts);
         return this.#granted(held, given);
       } catch (error) {

@@ -17,7 +17,6 @@
  *
  * test/model checks all of this together, by exhaustive search.
  */
-
 import type { Instance } from '../client/instance.ts';
 import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';

@@ -5,7 +5,6 @@
  * It is long because extensions, transfers and the release all race with the deadline, so one class has to manage them
  * all.
  */
-
 import type { Timer, World } from '../../base/world.ts';
 import type { Link } from '../instance/linked-list.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';

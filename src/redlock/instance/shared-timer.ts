@@ -2,7 +2,6 @@
  * One timer for all timeouts of a quorum. Most requests are answered long before they time out, so no timer is set or
  * cleared per request. Instead, while anything is waiting, the timer fires periodically and checks what is due.
  */
-
 import type { Timer, World } from '../../base/world.ts';
 import { type Link, LinkedList } from './linked-list.ts';
 

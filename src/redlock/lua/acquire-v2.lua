@@ -20,13 +20,14 @@ end
 -- half of the time, and writes the proposed token as it was received, because formatting a number costs as much as
 -- reading a key. It writes nothing for other requests; the code below handles them.
 local answers, requests, granted, proposed = {}, (#ARGV - 3) / 4, 0, 0
-for i = 1, high_before and not until_ms and #KEYS == 2 + 3 * requests and requests or 0 do
+local is_usual = high_before and not until_ms and #KEYS == 2 + 3 * requests
+for i = 1, is_usual and requests or 0 do
   local lock, counter, tombstone, arg = KEYS[3 * i], KEYS[3 * i + 1], KEYS[3 * i + 2], 4 * i + 1
   -- EXISTS counts a repeated key twice, so 0 and 1 mean that the lock is free, and tell whether it has a counter.
   local found = redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
   local counted = found == 1 and redis.pcall('INCR', counter)
   if found == 0 or type(counted) == 'number' then
-    -- 1 means that the counter has just expired, on a server whose clock keeps running during a script.
+    -- INCR returns 1 if the counter has just expired, on a server whose clock keeps running during a script.
     local shown, least = ARGV[arg + 2], counted and counted > 1 and counted or high + 1
     local token = tonumber(shown)
     if token < least or token <= floor then
