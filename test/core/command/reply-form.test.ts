@@ -128,10 +128,14 @@ it(`declares every command that can reply nil to a script as nullable (seed ${SE
     readReply(reply).some(({ form }) => form.kind === 'optional');
   const repliesNil = (command: Command): boolean => {
     const connection = connect();
-    return sampleRequests(command, ['missing', ...keysFor(command)]).some(
-      (argv) =>
-        connection.call(['EVAL', 'return redis.pcall(unpack(ARGV)) == false', '0', ...argv]) === ':1\r\n',
-    );
+    // Sample the missing key separately, because a sample of all keys may not include it.
+    const keys = [['missing'], ['missing', ...keysFor(command)]];
+    return keys
+      .flatMap((each) => sampleRequests(command, each))
+      .some(
+        (argv) =>
+          connection.call(['EVAL', 'return redis.pcall(unpack(ARGV)) == false', '0', ...argv]) === ':1\r\n',
+      );
   };
   // XRANGE and XREVRANGE reply nil only to `COUNT 0`, whatever the data is. MIGRATE would open a connection.
   const withKeys = COMMANDS.filter(
