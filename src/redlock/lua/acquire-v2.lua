@@ -24,6 +24,7 @@ local is_usual = high_before and not until_ms and #KEYS == 2 + 3 * requests
 for i = 1, is_usual and requests or 0 do
   local lock, counter, tombstone, arg = KEYS[3 * i], KEYS[3 * i + 1], KEYS[3 * i + 2], 4 * i + 1
   -- EXISTS counts a repeated key twice, so 0 and 1 mean that the lock is free, and tell whether it has a counter.
+  -- SET NX alone isn't enough, because on Kvrocks it overwrites a key of another type, such as a shared lock.
   local found = redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
   local counted = found == 1 and redis.pcall('INCR', counter)
   if found == 0 or type(counted) == 'number' then

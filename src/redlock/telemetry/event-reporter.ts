@@ -66,7 +66,7 @@ class Events<Event extends LockEvent> {
   /** Reports an event. The event object is only created if there is a listener. */
   report(make: () => Event): void {
     this.count++;
-    if (this.#telemetry === undefined && !this.#channel.hasSubscribers) return;
+    if (!this.isHeard) return;
     const event = make();
     this.#channel.publish(event);
     this.#telemetry?.record(event);
