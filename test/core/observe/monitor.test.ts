@@ -20,6 +20,8 @@ describe('a monitor', () => {
   it.each(['socketless', 'TCP'])('of ioredis hears every command (%s)', async (way) => {
     const engine = start();
     const redis = new Redis(way === 'TCP' ? { port: (await engine.listen()).port } : engine.ioredis());
+    // Finish the client's handshake first, or the monitor may report that.
+    await redis.ping();
     const monitor = await redis.monitor();
     open.push({ close: () => [redis, monitor].map((client) => client.disconnect()) });
     const heard = new Promise((resolve) => {
