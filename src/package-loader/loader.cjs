@@ -12,7 +12,7 @@ const loaded = new Map();
 const chunks = {};
 /** The V8 code cache. Null if caching is disabled, and undefined until the first lookup. */
 let codeCache;
-/** The contents of all files by name, once `retainFiles` has been called. */
+/** The contents and version of each file by name, once `retainFiles` has been called. */
 let retained;
 
 function load(name) {
@@ -29,7 +29,12 @@ function load(name) {
 
 function read(file) {
   if (codeCache === undefined) codeCache = findCache() ?? null;
-  Object.assign(chunks, runRetained(file) ?? readInJest?.(file) ?? codeCache?.run(file) ?? READ[file]());
+  const copy = retained?.get(file);
+  Object.assign(chunks, copy === undefined ? runFromDisk(file) : runRetained(file, copy));
+}
+
+function runFromDisk(file) {
+  return readInJest?.(file) ?? codeCache?.run(file) ?? READ[file]();
 }
 
 const isInJest = typeof jest !== 'undefined' && /[\\/]loader\.cjs$/.test(__filename);
@@ -47,9 +52,9 @@ function createJestReader() {
   const requireAnyTime = (name) =>
     name === 'node:module' ? jestModule : (getBuiltinModule?.(name) ?? require(name));
   const { readFileSync } = requireAnyTime('node:fs');
-  return (file) => {
+  return (file, contents) => {
     const filename = __filename.replace(/loader(?=\.cjs$)/, file);
-    const text = `${readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
+    const text = `${contents ?? readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
     const exported = {};
     new Function('exports', 'require', '__filename', 'jest', text)(exported, requireAnyTime, filename, jest);
     return exported;
@@ -60,22 +65,33 @@ function pathOf(file) {
   return require('node:path').join(__dirname, `${file}.cjs`);
 }
 
-/** Returns a file's contents, or undefined if it cannot be read. */
-function contentsOf(file) {
+/** Returns a string that changes whenever the file is written or replaced. Throws if the file doesn't exist. */
+function versionOf(file) {
+  const { ino, size, ctimeMs } = require('node:fs').statSync(pathOf(file));
+  return `${ino} ${size} ${ctimeMs}`;
+}
+
+/** Returns a file's contents and version, or undefined if it cannot be read. */
+function copyOf(file) {
   try {
-    return require('node:fs').readFileSync(pathOf(file));
+    return { version: versionOf(file), contents: require('node:fs').readFileSync(pathOf(file)) };
   } catch {
     return undefined;
   }
 }
 
 /**
- * If a file on disk is unreadable or has been replaced by another version of the package, runs its in-memory copy and
- * returns the exports. Otherwise returns undefined.
+ * Runs a retained file and returns its exports. It uses the file on disk, which benefits from the code cache, unless
+ * that is unreadable or has changed. The check comes after the read, because an upgrade can happen between the two.
  */
-function runRetained(file) {
-  const contents = retained?.get(file);
-  if (contents === undefined || contentsOf(file)?.equals(contents)) return undefined;
+function runRetained(file, { version, contents }) {
+  try {
+    const exported = runFromDisk(file);
+    if (versionOf(file) === version) return exported;
+  } catch {
+    // The file is missing, incomplete or from another version of the package.
+  }
+  if (isInJest) return readInJest(file, contents);
   const exported = {};
   const filename = pathOf(file);
   const parameters = ['exports', 'require', '__filename'];
@@ -95,7 +111,7 @@ load.retainFiles = () => {
   // If tidelock has been bundled into an application, there is nothing to read, because the bundle already contains the
   // whole package.
   if (typeof __filename === 'undefined' || !/[\\/]part[\\/]loader\.cjs$/.test(__filename)) return;
-  retained ??= new Map(Object.keys(READ).map((file) => [file, contentsOf(file)]));
+  retained ??= new Map(Object.keys(READ).map((file) => [file, copyOf(file)]));
 };
 
 /**

@@ -1,8 +1,10 @@
 /** The CommonJS that the build makes of esbuild's ES modules, and the loader that runs it. */
-import { readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { asFunction, withLoader } from '../../build/chunk.ts';
 
 const LOADER = fileURLToPath(new URL('../../src/package-loader/loader.cjs', import.meta.url));
@@ -67,4 +69,31 @@ it('import() is require', async () => {
 it('an ES module keeps what it imports from packages', () => {
   const text = 'import"./order.js";import{a as b}from"./shared.js";import{it}from"vitest";it(b);';
   expect(withLoader(text)).toBe('const{a:b}=$load("shared");import{it}from"vitest";it(b);');
+});
+
+const versionFile = (version: string) => `exports.main=${asFunction(`var v="${version}";export{v};`)};`;
+
+it.each<[string, (path: string) => void]>([
+  ['removed', (path) => rmSync(path)],
+  ['truncated', (path) => writeFileSync(path, '')],
+  ['replaced', (path) => writeFileSync(path, versionFile('a newer version'))],
+])('uses the retained copy of a file that is %s just as it is loaded', (_, change) => {
+  const home = mkdtempSync(join(tmpdir(), 'tidelock-loader-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const part = join(home, 'part');
+  const main = join(part, 'main.cjs');
+  mkdirSync(part);
+  writeFileSync(main, versionFile('original'));
+  const require = createRequire(main);
+  const readChanged = () => {
+    change(main);
+    return require(main);
+  };
+  const module = { exports: Object.assign((_name: string): unknown => ({}), { retainFiles() {} }) };
+  const parameters = ['module', 'require', 'READ', 'FILE', '__filename', '__dirname', 'process'];
+  const loader = new Function(...parameters, readFileSync(LOADER, 'utf8'));
+  const withoutCache = { env: { NODE_DISABLE_COMPILE_CACHE: '1' } };
+  loader(module, require, { main: readChanged }, {}, join(part, 'loader.cjs'), part, withoutCache);
+  module.exports.retainFiles();
+  expect(module.exports('main')).toEqual({ v: 'original' });
 });
