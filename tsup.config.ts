@@ -29,6 +29,11 @@ export const CALLED = {
   // Not exported: `withTidelock` gives Jest its path.
   'jest-transformer': 'src/jest-transformer.ts',
 };
+/** Not exported, and not for bundles: `withTidelock` gives Jest the path of the first, which loads the second. */
+export const JEST_FILES = {
+  'jest-setup': 'src/testing/jest-setup.ts',
+  'jest-worker': 'src/testing/jest-worker.ts',
+};
 /** Only ES modules, and not for bundles. */
 export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };
 

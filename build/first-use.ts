@@ -169,6 +169,12 @@ export const PARTS: Parts = {
     'server/ioredis-connector.ts': [ENVIRONMENT],
     'engine/sent-requests.ts': [ENGINE],
   },
+  // Under `withTidelock`, a test file's servers come from code that the Jest worker has already loaded.
+  'test-servers': {
+    'testing/servers.ts': ['testing/global-servers.ts'],
+    [ENGINE]: ['testing/mirror.ts'],
+    'engine/command-error.ts': ['testing/mirror.ts'],
+  },
   upstash: { 'upstash/http-server.ts': [ENVIRONMENT] },
   'upstash-fetch': {
     'upstash/fetch.ts': ['testing/router.ts'],

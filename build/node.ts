@@ -8,7 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
-import { CALLED, code, ENTRIES, PROGRAMS } from '../tsup.config.ts';
+import { CALLED, code, ENTRIES, JEST_FILES, PROGRAMS } from '../tsup.config.ts';
 import { asFunction, bindBuiltIns, LATER, withLoader } from './chunk.ts';
 import { patchedFengari } from './fengari.ts';
 import { type Chunk, Files } from './files.ts';
@@ -72,6 +72,7 @@ const { outputFiles, metafile } = await build({
   entryPoints: {
     ...ENTRIES,
     ...CALLED,
+    ...JEST_FILES,
     ...PROGRAMS,
     ...Object.fromEntries(Object.keys(PARTS).map((part) => [part, `part:${part}`])),
   },
@@ -154,8 +155,8 @@ function defaultOf(name: string): string {
     : '';
 }
 
-/** Entry points that are loaded in a new process for every test file, and so enable the code cache. */
-const OF_TESTS = new Set(['register']);
+/** Entry points that are loaded in every new test process, and so enable the code cache. */
+const OF_TESTS = new Set(['register', 'jest', 'jest-worker']);
 
 /**
  * Writes the ESM and CommonJS files of an entry point. For entries in CALLED, `require` returns the default export
@@ -192,7 +193,7 @@ rmSync(OUT, { recursive: true, force: true });
 mkdirSync(join(OUT, 'part'), { recursive: true });
 writeChunks();
 if (ELSEWHERE === undefined) await writeScripts();
-for (const name of Object.keys({ ...ENTRIES, ...CALLED })) writeEntry(name);
+for (const name of Object.keys({ ...ENTRIES, ...CALLED, ...JEST_FILES })) writeEntry(name);
 /**
  * Turns off inlining for `tidelock lint`, which saves a sixth of its time on two cores: it finishes before optimised
  * code pays off, and V8's compiler threads compete with it. The flag must be set first, because the code cache's

@@ -11,8 +11,8 @@
 import type * as ioredis from 'ioredis';
 import { installed } from './intercept/base/installed-client.ts';
 import { embedIoredis } from './intercept/redis/ioredis.ts';
+import { servers } from './testing/global-servers.ts';
 import type { ExtraOptions } from './testing/initial-data.ts';
-import { servers } from './testing/servers.ts';
 
 export type * from 'ioredis';
 export { type ExtraOptions, servers };

@@ -13,9 +13,9 @@ import { addLuaCoverage } from './coverage/jest-coverage.ts';
 import { installed } from './intercept/base/installed-client.ts';
 import { addLuaImports } from './script-module/jest-config.ts';
 import { checkImportOptions, type LuaTestOptions } from './script-module/lua-options.ts';
-import { isRedirected, redirectClients } from './testing/redirect.ts';
+import { servers } from './testing/global-servers.ts';
+import { redirectRunner } from './testing/redirect.ts';
 import { addToJestConfig, resolveOwnFile } from './testing/runner-config.ts';
-import { servers } from './testing/servers.ts';
 import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 
 /**
@@ -41,6 +41,13 @@ export interface JestOptions extends LuaTestOptions {
    * @defaultValue `true`
    */
   readonly redirect?: boolean;
+  /**
+   * Whether each Jest worker loads the servers' code once, instead of once per test file. This is faster, and each file
+   * still has its own data and clock. Turn it off to restore a snapshot of your own `Engine` into one of `servers`.
+   *
+   * @defaultValue `true`
+   */
+  readonly shareCode?: boolean;
 }
 
 /**
@@ -59,17 +66,17 @@ export interface JestOptions extends LuaTestOptions {
  */
 export function withTidelock<Config extends object>(
   config: Config = {} as Config,
-  { redirect = true, luaCoverage = true, ...importOptions }: JestOptions = {},
+  { redirect = true, shareCode = true, luaCoverage = true, ...importOptions }: JestOptions = {},
 ): Config {
   checkImportOptions(importOptions);
   const extended = addLuaImports(
-    redirect ? addToJestConfig(config) : config,
+    redirect ? addToJestConfig(config, shareCode) : config,
     resolveOwnFile('jest-transformer.cjs'),
     importOptions,
   );
   if (luaCoverage) addLuaCoverage(process.env, config);
   // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
-  if (redirect && !isRedirected()) redirectClients(process.env);
+  if (redirect) redirectRunner(process.env);
   return extended as Config;
 }
 

@@ -12,7 +12,7 @@ import type * as redis from 'redis';
 import { installed } from './intercept/base/installed-client.ts';
 import { embedNodeRedis } from './intercept/redis/node-redis.ts';
 import { hookSockets } from './intercept/socket-hook.ts';
-import { servers } from './testing/servers.ts';
+import { servers } from './testing/global-servers.ts';
 
 export type * from 'redis';
 export { servers };

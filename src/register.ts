@@ -15,8 +15,8 @@
  */
 import { findJest } from './intercept/base/jest-modules.ts';
 import { findLoadedLibrary } from './intercept/module-hook.ts';
+import { servers } from './testing/global-servers.ts';
 import { isRedirected, redirectClients } from './testing/redirect.ts';
-import { servers } from './testing/servers.ts';
 import { hookWorkers, shareWithThreads } from './testing/worker-thread.ts';
 
 export { servers };

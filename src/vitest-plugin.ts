@@ -5,7 +5,7 @@
 import { addLuaCoverage, type Vitest, warnIfTooOld } from './coverage/vitest-coverage.ts';
 import { includesAsImports, lua } from './script-module/bundler-plugin.ts';
 import type { LuaTestOptions } from './script-module/lua-options.ts';
-import { isRedirected, redirectClients } from './testing/redirect.ts';
+import { redirectRunner } from './testing/redirect.ts';
 import { addFirst, resolveOwnFile } from './testing/runner-config.ts';
 
 /** Options of the {@link tidelock} plugin. */
@@ -77,7 +77,7 @@ function redirectPlugin(): VitePlugin & Record<string, unknown> {
       addSetupFile(test);
       test.globalSetup = addFirst(resolveOwnFile('vitest-plugin.js'), test.globalSetup);
       // Global setup files run in this process.
-      if (!isRedirected()) redirectClients(process.env);
+      redirectRunner(process.env);
     },
   };
 }

@@ -10,7 +10,7 @@
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
  * ```
  */
-import { servers } from './testing/servers.ts';
+import { servers } from './testing/global-servers.ts';
 import { engineOfTests, serveTests } from './testing/setup.ts';
 
 /**

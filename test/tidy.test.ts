@@ -278,6 +278,7 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'node:fs',
     'node:os',
     'node:path',
+    'node:util',
   ],
   // Only their types, for the clients that callers are given.
   race: ['ioredis', 'redis'],
@@ -295,7 +296,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
     /^(base\/event-loop|testing\/fake-timer|cli\/|playground\/page\/)/,
     'use the clock of a World',
   ],
-  [/\bMath\.random\b/, /^base\/world/, 'use the random numbers of a World'],
+  [/\bMath\.random\b/, /^(base\/world|testing\/fake-timer)/, 'use the random numbers of a World'],
   [
     /(?<!\.)\bset(Timeout|Interval)\((?!\))/,
     /^(base\/event-loop|testing\/fake-timer|server\/in-process-socket|cli\/|simulation\/virtual-|playground\/page\/)/,
@@ -303,7 +304,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|base\/debug\/|base\/memory\/heap|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option|disk-cache)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
+    /^(cli\/|editor\/|base\/debug\/|base\/memory\/heap|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|servers|disk-cache)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [

@@ -60,8 +60,8 @@ export interface RunTerms {
 /** A store for compiled Lua that outlives an engine. testing/disk-cache.ts implements it. */
 export interface CompileCache {
   /**
-   * Returns a copy of the result that is stored under `key`, or else calls `compile` and stores its result. That result
-   * must be plain data, and must depend on nothing but the key.
+   * Returns the result that is stored under `key`, or else calls `compile` and stores its result. That result must be
+   * immutable plain data, and must depend on nothing but the key.
    */
   get<Compiled>(key: string, compile: () => Compiled): Compiled;
 }

@@ -40,7 +40,8 @@ export const SYNCHRONOUS_PEER: Peer = {
 export function toWord(word: Word): ByteString {
   if (typeof word === 'string') return isAscii(word) ? bytes(word) : fromName(word);
   if (typeof word === 'number' || typeof word === 'bigint') return bytes(String(word));
-  if (word instanceof Uint8Array) return fromBuffer(word);
+  // Unlike `instanceof`, this also accepts an array from another realm, such as a Jest sandbox.
+  if (ArrayBuffer.isView(word) && word[Symbol.toStringTag] === 'Uint8Array') return fromBuffer(word);
   throw new TypeError(`command arguments must be strings, numbers, bigints or Buffers, got ${typeof word}`);
 }
 

@@ -32,9 +32,11 @@ export function snapshotOf(original: Core): Snapshot {
 
 /** Returns the Core that holds a snapshot's data. @throws TypeError if the value isn't a snapshot */
 export function contentsOf(snapshot: Snapshot): Core {
-  if (!(snapshot instanceof Contents))
-    throw new TypeError('restore() needs a snapshot from engine.snapshot()');
-  return snapshot.core;
+  if (snapshot instanceof Contents) return snapshot.core;
+  if (snapshot?.kind !== 'snapshot') throw new TypeError('restore() needs a snapshot from engine.snapshot()');
+  throw new TypeError(
+    "restore() can't use a snapshot from another copy of tidelock. Under Jest, pass { shareCode: false } to withTidelock().",
+  );
 }
 
 /**

@@ -18,7 +18,7 @@ let retained;
 function load(name) {
   let exported = loaded.get(name);
   if (exported === undefined) {
-    const module = {};
+    const module = { exports: {} };
     if (chunks[name] === undefined) read(FILE[name] ?? name);
     chunks[name](module, load, later);
     exported = module.exports;
@@ -137,7 +137,7 @@ function findCache() {
 
 /** Enables the code cache, for processes that a developer starts over and over: test files and the CLI. */
 load.keepCode = () => {
-  if (process.env.NODE_DISABLE_COMPILE_CACHE) return;
+  if (isInJest || process.env.NODE_DISABLE_COMPILE_CACHE) return;
   codeCache = findCache() ?? require('./code-cache.cjs').cacheBesidePackages() ?? null;
 };
 

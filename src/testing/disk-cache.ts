@@ -23,14 +23,18 @@ const NAME_DIGITS = 3;
 const CHECKSUM_BYTES = 20;
 /** Longer keys aren't cached. BullMQ's largest script has 40 kB. */
 const MAX_KEY_LENGTH = 2 ** 17;
-/** Limits the writes of one test file, in case its scripts are generated and never repeat. */
+/** Limits the writes of one process, in case its scripts are generated and never repeat. */
 const MAX_WRITES = 100;
+/** Limits the total length of the keys whose entries also stay in memory. All of BullMQ's scripts have 400 kB. */
+const MAX_KEPT_LENGTH = 2 ** 21;
 
 type Entry = readonly [build: string, key: string, compiled: unknown];
 
 export class DiskCache implements CompileCache {
   readonly #directory: string;
   readonly #build: string;
+  readonly #kept = new Map<string, unknown>();
+  #keptLength = 0;
   #writesLeft = MAX_WRITES;
 
   /** @param build identifies the compiler. Entries that another compiler wrote are ignored. */
@@ -41,6 +45,14 @@ export class DiskCache implements CompileCache {
 
   get<Compiled>(key: string, compile: () => Compiled): Compiled {
     if (key.length > MAX_KEY_LENGTH) return compile();
+    if (this.#kept.has(key)) return this.#kept.get(key) as Compiled;
+    const compiled = this.#readOrCompile(key, compile);
+    this.#keptLength += key.length;
+    if (this.#keptLength <= MAX_KEPT_LENGTH) this.#kept.set(key, compiled);
+    return compiled;
+  }
+
+  #readOrCompile<Compiled>(key: string, compile: () => Compiled): Compiled {
     const path = `${this.#directory}/${hash(key).toString('hex').slice(0, NAME_DIGITS)}`;
     const [build, storedKey, stored] = readEntry(path) ?? [];
     if (build === this.#build && storedKey === key) return stored as Compiled;

@@ -1,26 +1,27 @@
 /**
- * A `World` that looks up the global clock and timers on every call, so that a test's fake timers (Vitest, Jest, Sinon)
+ * A `World` that looks up the tests' clock and timers on every call, so that a test's fake timers (Vitest, Jest, Sinon)
  * also drive TTLs and blocking commands. Replies are delivered without these timers. Jest removes the clock and the
  * timers when a test file ends.
  */
 import { RealWorld, type Timer, type TimerOptions } from '../base/world.ts';
+import { haveTestsEnded, type TestRealm } from './test-realm.ts';
 
 /** The longest delay that setTimeout supports. Node fires a longer timer immediately. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class FakeTimerWorld extends RealWorld {
-  readonly #haveTestsEnded: () => boolean;
+  readonly #realm: TestRealm;
   readonly #timers = new Set<Timer>();
   #lastMicros = 0;
   #hasEnded = false;
 
-  constructor(haveTestsEnded: () => boolean = () => false) {
+  constructor(realm: TestRealm) {
     super();
-    this.#haveTestsEnded = haveTestsEnded;
+    this.#realm = realm;
   }
 
   override nowMs(): number {
-    return this.#hasEnded ? super.nowMs() : Date.now();
+    return this.#hasEnded ? super.nowMs() : this.#realm.global.Date.now();
   }
 
   /**
@@ -34,27 +35,31 @@ export class FakeTimerWorld extends RealWorld {
   }
 
   override monotonicMs(): number {
-    return this.#hasEnded ? super.monotonicMs() : performance.now();
+    return this.#hasEnded ? super.monotonicMs() : this.#realm.global.performance.now();
+  }
+
+  override random(): number {
+    return this.#realm.global.Math.random();
   }
 
   override setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
     if (this.#hasEnded) return { cancel: () => {} };
+    // Capture clearTimeout now, because the test may have replaced the globals by the time the timer is cancelled.
+    const { setTimeout, clearTimeout } = this.#realm.global;
     const handle = setTimeout(
       () => {
         this.#timers.delete(timer);
-        if (this.#haveTestsEnded()) this.end();
+        if (haveTestsEnded(this.#realm)) this.end();
         else callback();
       },
       Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS),
     );
     // jsdom's timers are numbers, so they have no `unref`. jsdom cancels them itself when the test file ends.
     if (options?.keepsAlive !== true) handle?.unref?.();
-    // Capture clearTimeout now, because the test may have replaced the globals by the time the timer is cancelled.
-    const clear = clearTimeout;
     const timer: Timer = {
       cancel: () => {
         this.#timers.delete(timer);
-        clear(handle);
+        clearTimeout(handle);
       },
     };
     this.#timers.add(timer);

@@ -1,4 +1,5 @@
 /** Initial data for a server, in the forms that ioredis-mock accepts. */
+import { types } from 'node:util';
 import type { Engine } from '../engine/engine.ts';
 import type { Word } from '../engine/plain-reply.ts';
 
@@ -65,11 +66,14 @@ export function fill(engine: Engine, data: InitialData, { db, keyPrefix }: Targe
 
 type Request = readonly [command: string, ...words: Word[]];
 
+// `instanceof` would miss the collections of a Jest sandbox.
+const isSet = (value: unknown): value is ReadonlySet<Text> => types.isSet(value);
+const isMap = (value: unknown): value is ReadonlyMap<Text, Score> => types.isMap(value);
+
 function requestsFor(value: InitialValue): readonly Request[] {
-  if (typeof value !== 'object' || value instanceof Uint8Array) return [['SET', value]];
-  if (value instanceof Set) return [['SADD', ...value]];
-  if (value instanceof Map)
-    return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
+  if (typeof value !== 'object' || types.isUint8Array(value)) return [['SET', value]];
+  if (isSet(value)) return [['SADD', ...value]];
+  if (isMap(value)) return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
   if (!Array.isArray(value)) return [['HSET', ...(Object.entries(value).flat() as Word[])]];
   if (!Array.isArray(value[0])) return [['RPUSH', ...(value as readonly Text[])]];
   return (value as readonly StreamEntry[]).map(([id, words]) => ['XADD', id, ...words]);

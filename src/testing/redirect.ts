@@ -1,27 +1,39 @@
 /** Turns on the hooks that connect every Redis client in the current realm to the embedded servers. */
 import { findJest } from '../intercept/base/jest-modules.ts';
-import { registerRealm } from '../intercept/base/registration.ts';
+import { type Registration, registerRealm, registerRunner } from '../intercept/base/registration.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
 import { usesUpstash } from '../upstash/environment.ts';
-import { servers } from './servers.ts';
+import { servers } from './global-servers.ts';
 import { registerUpstash } from './upstash.ts';
 
 const REDIRECTED = Symbol.for('tidelock.redirected');
 
-/** Whether `redirectClients` has been called in this realm. */
+/** Whether clients have been redirected in this realm. */
 export function isRedirected(): boolean {
   return REDIRECTED in servers;
 }
 
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
-export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread?: () => string): void {
+export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: () => string): void {
+  registerRealm({ ...hookClients(environment), prepareThread });
+}
+
+/**
+ * Redirects the clients in a test runner's own process, where `globalSetup` runs. Test files that run in the same
+ * process are only redirected if their project loads `tidelock/register`.
+ */
+export function redirectRunner(environment: NodeJS.ProcessEnv): void {
+  if (!isRedirected()) registerRunner({ ...hookClients(environment), prepareThread: undefined });
+}
+
+function hookClients(environment: NodeJS.ProcessEnv): Omit<Registration, 'prepareThread'> {
   const { router } = servers;
   const jest = findJest();
   if (jest !== undefined) redirectLibrariesInJest(router, jest);
   else if (!isRedirected()) redirectLibraries(router);
   Object.defineProperty(servers, REDIRECTED, { value: true });
-  registerRealm({ router, hasEnded: () => jest?.isEnvironmentTornDown?.() === true, prepareThread });
   hookSockets();
   if (usesUpstash(environment)) registerUpstash(router, environment);
+  return { router, hasEnded: () => jest?.isEnvironmentTornDown?.() === true };
 }

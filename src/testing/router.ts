@@ -4,7 +4,6 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../intercept/base/address.ts';
-import { findJest } from '../intercept/base/jest-modules.ts';
 import type { AddressRouter } from '../intercept/base/router.ts';
 import { namesOf } from '../server/command-names.ts';
 import { InProcessSocket } from '../server/in-process-socket.ts';
@@ -13,6 +12,7 @@ import { fetchFromEngine } from '../upstash/fetch.ts';
 import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
 import { commandsOfNode } from './cluster.ts';
 import { applyExtraOptions } from './initial-data.ts';
+import type { TestRealm } from './test-realm.ts';
 import { type Entrance, localSocket, socketPath } from './unix-socket.ts';
 import type { ThreadGate } from './worker-thread.ts';
 
@@ -53,11 +53,12 @@ export class LocalRouter implements AddressRouter {
     cluster: new Map<Engine, string>(),
     sentinel: new Map<Engine, string>(),
   };
-  /** Jest keeps the process alive while a test runs, and must be able to exit if a test leaves a subscriber open. */
-  readonly #terms = { waitsForTurn: true, keepsAlive: findJest() === undefined };
+  readonly #terms: { readonly waitsForTurn: true; readonly keepsAlive: boolean };
 
-  constructor(registry: Registry) {
+  constructor(registry: Registry, { jest }: TestRealm) {
     this.#registry = registry;
+    // Jest keeps the process alive while a test runs, and must be able to exit if a test leaves a subscriber open.
+    this.#terms = { waitsForTurn: true, keepsAlive: jest === undefined };
   }
 
   get cluster(): Registry['cluster'] {
@@ -178,8 +179,8 @@ export class LocalRouter implements AddressRouter {
 export class WorkerRouter extends LocalRouter {
   readonly #gate: ThreadGate;
 
-  constructor(registry: Registry, gate: ThreadGate) {
-    super(registry);
+  constructor(registry: Registry, realm: TestRealm, gate: ThreadGate) {
+    super(registry, realm);
     this.#gate = gate;
   }
 

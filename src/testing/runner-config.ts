@@ -17,19 +17,23 @@ export interface JestConfig {
   readonly projects?: readonly (string | JestConfig)[];
 }
 
-/** @throws TypeError if a project is listed by its path */
-export function addToJestConfig<Config extends object>(config: Config): Config {
+/**
+ * @param shareCode whether the test files of a worker share the engine's code
+ * @throws TypeError if a project is listed by its path
+ */
+export function addToJestConfig<Config extends object>(config: Config, shareCode: boolean): Config {
   const { setupFiles, projects } = config as JestConfig;
   const addToProject = (project: string | JestConfig): JestConfig => {
-    if (typeof project !== 'string') return addToJestConfig(project);
+    if (typeof project !== 'string') return addToJestConfig(project, shareCode);
     throw new TypeError(
       `withTidelock() can't change the Jest project '${project}', so its clients would connect to real servers. ` +
         "Call withTidelock() in each project's own configuration instead of in the root configuration.",
     );
   };
+  const registering = addFirst(resolveOwnFile('register.cjs'), setupFiles);
   return {
     ...config,
-    setupFiles: addFirst(resolveOwnFile('register.cjs'), setupFiles),
+    setupFiles: shareCode ? addFirst(resolveOwnFile('jest-setup.cjs'), registering) : registering,
     ...(projects && { projects: projects.map(addToProject) }),
   };
 }

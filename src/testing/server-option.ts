@@ -40,12 +40,12 @@ export class ServersConfig {
   readonly #passthrough: ReadonlySet<string>;
 
   /** @throws TypeError for an unknown option or an invalid address */
-  constructor(options: ServersOptions = {}) {
+  constructor(options: ServersOptions, environment: NodeJS.ProcessEnv) {
     checkOptions(options, [...SETTINGS, 'addresses', 'passthrough'], {
       what: 'servers.configure',
       aliases: { requirepass: 'password' },
     });
-    const { addresses, passthrough = [], ...shared } = { ...readEnvironment(), ...options };
+    const { addresses, passthrough = [], ...shared } = { ...readEnvironment(environment), ...options };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
       if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
     this.#shared = shared;
@@ -82,12 +82,12 @@ function ownSettings(address: Address): ServerSettings {
   return settings;
 }
 
-function readEnvironment(): ServersOptions {
+function readEnvironment(environment: NodeJS.ProcessEnv): ServersOptions {
   const {
     TIDELOCK_ADDRESSES: addresses,
     TIDELOCK_PASSWORD: password,
     TIDELOCK_DATABASES: databases,
-  } = process.env;
+  } = environment;
   if (databases && !/^[1-9]\d*$/.test(databases))
     throw new TypeError(`TIDELOCK_DATABASES must be a positive integer, not ${JSON.stringify(databases)}`);
   return {

@@ -1,10 +1,6 @@
 /**
  * The registry of embedded servers for tests: one engine for each address that a client uses. Its router (router.ts)
  * connects clients to them.
- *
- * The test and the code under test must get the same engines, whichever entry point and module system they use. So
- * there is a single instance, stored on the global object, and `reset` clears its data. Each entry point may bundle its
- * own copy of this code, and only the copy that created an engine may connect to it, so all use this instance's router.
  */
 
 import { RealWorld } from '../base/world.ts';
@@ -20,14 +16,12 @@ import { findDiskCache } from './disk-cache.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
+import { currentRealm, haveTestsEnded, type TestRealm } from './test-realm.ts';
 import type { Entrance } from './unix-socket.ts';
 import { gateOfParent } from './worker-thread.ts';
 
-/** Jest defines this object in every module. `isEnvironmentTornDown` exists since Jest 29.5. */
-declare const jest: { isEnvironmentTornDown?(): boolean } | undefined;
-
-/** Whether the Jest test file that loaded this module has finished. The process may go on to run other files. */
-const haveTestsEnded = (): boolean => typeof jest !== 'undefined' && jest.isEnvironmentTornDown?.() === true;
+/** Shared by all test files that use this copy of the code. */
+const compileCache = findDiskCache();
 
 /** How often to check whether the test file has finished. */
 const END_CHECK_MS = 1_000;
@@ -73,14 +67,21 @@ export class Servers {
   readonly #blank = new Map<Engine, Snapshot>();
   /** Addresses at which an engine has a real TCP listener. */
   readonly #listening = new Set<string>();
-  #config = new ServersConfig();
+  readonly #realm: TestRealm;
+  #config: ServersConfig;
   readonly #entrances = new Map<Engine, Entrance[]>();
   readonly #stopped = new Set<Engine>();
-  readonly #compileCache = findDiskCache();
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #gate = gateOfParent();
   /** @internal */
-  readonly router: LocalRouter = this.#gate ? new WorkerRouter(this, this.#gate) : new LocalRouter(this);
+  readonly router: LocalRouter;
+
+  /** @internal */
+  constructor(realm: TestRealm = currentRealm()) {
+    this.#realm = realm;
+    this.#config = new ServersConfig({}, realm.global.process.env);
+    this.router = this.#gate ? new WorkerRouter(this, realm, this.#gate) : new LocalRouter(this, realm);
+  }
 
   /**
    * Sets which addresses accept connections and how their servers are configured. Call it in a setup file, before any
@@ -94,9 +95,9 @@ export class Servers {
    * ```
    */
   configure(options: ServersOptions): void {
-    const config = new ServersConfig(options);
+    const config = new ServersConfig(options, this.#realm.global.process.env);
     // Validate all settings before changing anything.
-    createEngine(config.settingsFor(''));
+    this.#createEngine(config.settingsFor(''));
     const changes = [...this.#blank.keys()].map((engine) => {
       const [address = ''] = [...this.#engines].find(([, each]) => each === engine) ?? [];
       const settings = config.settingsFor(address);
@@ -106,7 +107,7 @@ export class Servers {
           `The server at ${address} already exists with ${databases} databases. ` +
             'Call servers.configure() before anything uses it, or set TIDELOCK_DATABASES.',
         );
-      return { engine, settings, blank: createEngine({ ...settings, databases }).snapshot() };
+      return { engine, settings, blank: this.#createEngine({ ...settings, databases }).snapshot() };
     });
     this.#config = config;
     for (const { engine, settings, blank } of changes) {
@@ -134,7 +135,7 @@ export class Servers {
         'The embedded servers belong to the thread that started this worker. In a worker, use a Redis client instead of `servers`.',
       );
     const place = normalizeAddress(address);
-    return this.#engines.get(place) ?? this.#add(place, createEngine(this.#config.settingsFor(place)));
+    return this.#engines.get(place) ?? this.#add(place, this.#createEngine(this.#config.settingsFor(place)));
   }
 
   /**
@@ -321,16 +322,17 @@ export class Servers {
     if (this.#stopped.delete(engine)) await Promise.all(this.#entrancesOf(engine).map((each) => each.open()));
   }
 
+  #createEngine(settings: ServerSettings): Engine {
+    const options = optionsOfTests(this.#realm.global.process.env);
+    return new Engine({ world: new FakeTimerWorld(this.#realm), ...options, ...settings });
+  }
+
   #add(place: string, engine: Engine): Engine {
-    engine.core.compileCache = this.#compileCache;
+    engine.core.compileCache = compileCache;
     this.#engines.set(place, engine);
     this.#blank.set(engine, engine.snapshot());
     return engine;
   }
-}
-
-function createEngine(settings: ServerSettings): Engine {
-  return new Engine({ world: new FakeTimerWorld(haveTestsEnded), ...optionsOfTests(), ...settings });
 }
 
 /**
@@ -346,30 +348,14 @@ function empty({ isRunning, engine }: StartedNode): void {
   engine.call('FUNCTION', 'FLUSH');
 }
 
-const KEY = Symbol.for('tidelock.servers');
-const home = globalThis as { [KEY]?: Servers };
-
-/**
- * The embedded servers that Redis clients connect to. They are shared by the whole process, or by one test file if the
- * test runner isolates files.
- *
- * @example
- * ```ts
- * import { servers } from 'tidelock/register';
- *
- * servers.at().call('SET', 'greeting', 'hello'); // seed localhost:6379
- * await servers.stop(); // simulate an outage
- * servers.reset(); // start again, without data
- * ```
- */
-export const servers: Servers = (home[KEY] ??= releasedAfterTests(new Servers()));
-
-function releasedAfterTests(created: Servers): Servers {
+/** Creates the servers for a realm's tests. Under Jest, they are released when the test file has finished. */
+export function createServers(realm: TestRealm): Servers {
+  const servers = new Servers(realm);
   const world = new RealWorld();
   const look = (): void => {
-    if (haveTestsEnded()) void created.release();
+    if (haveTestsEnded(realm)) void servers.release();
     else world.setTimer(look, END_CHECK_MS);
   };
-  if (typeof jest !== 'undefined') look();
-  return created;
+  if (realm.jest !== undefined) look();
+  return servers;
 }

@@ -33,7 +33,9 @@ interface Routing {
 }
 
 const HOOK = Symbol.for('tidelock.fetch-hook');
-type Fetch = typeof fetch & { readonly [HOOK]?: { routing: Routing } };
+type Fetch = typeof fetch & {
+  readonly [HOOK]?: { routing: Routing; readonly router: Router; readonly original: typeof fetch };
+};
 
 /**
  * Sets up Upstash for `tidelock/register`: redirects the SDK's requests, and fills in any Upstash environment variables
@@ -63,14 +65,16 @@ export function serveUpstash(
 
 /** Answers the SDK's requests in this process, so that they work under fake timers and never reach the real service. */
 function hookFetch(router: Router, environment: Environment, routing: Routing): void {
-  const original: Fetch | undefined = globalThis.fetch;
-  if (original === undefined) return;
-  const installed = original[HOOK];
-  if (installed !== undefined) {
+  const current: Fetch | undefined = globalThis.fetch;
+  if (current === undefined) return;
+  const installed = current[HOOK];
+  if (installed?.router === router) {
     installed.routing = { ...installed.routing, ...routing };
     return;
   }
-  const state = { routing };
+  // A Jest sandbox inherits the runner's `fetch`, whose hook leads to the runner's servers. Replace that hook.
+  const original = installed?.original ?? current;
+  const state = { routing, router, original };
   const fetch = interceptFetch(original, environment, (url) => {
     const address = route(router, url, state.routing);
     return address && ((request) => router.fetch(address, request));

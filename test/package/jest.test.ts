@@ -1,4 +1,4 @@
-/** `tidelock/register` and `tidelock/jest` in Jest 29 and 30, in the situations that real projects create. */
+/** `tidelock/register`, `tidelock/jest` and `withTidelock` in Jest 29 and 30, in the situations that real projects create. */
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
@@ -10,6 +10,26 @@ const TARBALL = join(FOLDER, readdirSync(FOLDER).find((name) => name.endsWith('.
 
 /** In two parts, because Vitest would apply it to this file. */
 const ENVIRONMENT_PRAGMA = ['@jest', 'environment'].join('-');
+
+/** Finds no trace of another file, and leaves as many as it can. */
+const ISOLATED = `
+  test('starts with empty servers and the real time, and follows fake timers', async () => {
+    const client = new (require('ioredis'))();
+    const script = 'return 1';
+    const sha = require('node:crypto').createHash('sha1').update(script).digest('hex');
+    expect([await client.dbsize(), await client.script('EXISTS', sha)]).toEqual([0, [0]]);
+    expect(await client.config('GET', 'maxmemory')).toEqual(['maxmemory', '0']);
+    expect(await client.publish('news', 'anyone?')).toBe(0);
+    expect(Math.abs((await client.time())[0] - Date.now() / 1000)).toBeLessThan(60);
+    await Promise.all([client.eval(script, 0), client.set('kept', 1), client.config('SET', 'maxmemory', '1gb')]);
+    await client.duplicate().subscribe('news');
+    jest.useFakeTimers({ now: 0 });
+    await client.set('session', 'alice', 'EX', 60);
+    const popped = client.blpop('empty', 61);
+    await client.duplicate().ping();
+    jest.advanceTimersByTime(62_000);
+    expect([await popped, await client.get('session')]).toEqual([null, null]);
+  });`;
 
 /** Each file contains one test. */
 const FILES: Readonly<Record<string, string>> = {
@@ -72,6 +92,55 @@ const FILES: Readonly<Record<string, string>> = {
       }
       expect(require('node:fs').readdirSync('node_modules/.cache/tidelock-lua')).not.toEqual([]);
     });`,
+  'isolated-1.test.js': ISOLATED,
+  'isolated-2.test.js': ISOLATED,
+  'own-realm.test.js': `
+    const { CommandError, Engine } = require('tidelock');
+    const { Redlock } = require('tidelock/redlock');
+    const { servers } = require('tidelock/register');
+    test("returns values, errors and engines of the test's own realm", async () => {
+      const engine = servers.at();
+      const before = engine.snapshot();
+      const effects = [];
+      const stopListening = engine.on('effect', (group) => effects.push(group));
+      engine.call('HSET', 'user', 'name', new Uint8Array([65]), '__proto__', 'text');
+      stopListening();
+      expect(effects.map((group) => group instanceof Object)).toEqual([true]);
+      expect(engine.call('HGETALL', 'user')).toStrictEqual({ name: 'A', ['__proto__']: 'text' });
+      expect(engine.eval('return {{1}}')[0]).toBeInstanceOf(Array);
+      for (const each of [engine, engine.fork()]) expect(each).toBeInstanceOf(Engine);
+      expect(servers.at('localhost')).toBe(engine);
+      for (const type of [CommandError, Error]) expect(() => engine.call('INCR', 'user')).toThrow(type);
+      expect(() => servers.configure({ misspelled: 1 })).toThrow(TypeError);
+      expect(() => engine.clock.advance(1)).toThrow(TypeError);
+      const failing = engine.evalAsync('return redis.error_reply("no")');
+      expect(failing).toBeInstanceOf(Promise);
+      await expect(failing).rejects.toBeInstanceOf(Error);
+      engine.restore(before);
+      expect(await new Redlock([engine]).using('job', () => 'done')).toBe('done');
+      const server = await engine.listen();
+      expect(server.port).toBeGreaterThan(0);
+      await server.close();
+      const call = jest.spyOn(engine, 'call');
+      expect([engine.call('EXISTS', 'user'), call.mock.calls]).toEqual([0, [['EXISTS', 'user']]]);
+    });`,
+  'own-settings.test.js': `
+    const { servers } = require('tidelock/register');
+    test("uses the test's environment variables, initial data and cluster", async () => {
+      process.env.TIDELOCK_COMPAT = 'valkey-8.1';
+      const Redis = require('ioredis');
+      const client = new Redis({ data: { tags: new Set(['a']), scores: new Map([['b', 1]]) } });
+      expect([await client.type('tags'), await client.type('scores')]).toEqual(['set', 'zset']);
+      expect(servers.at().call('HELLO').server).toBe('valkey');
+      const cluster = await require('tidelock').Cluster.start({ masters: 3 });
+      servers.cluster = cluster;
+      expect(servers.cluster).toBe(cluster);
+      const clustered = new Redis.Cluster([{ host: 'node', port: 7000 }]);
+      await clustered.set('key', 'value');
+      expect(clustered.nodes('master')).toHaveLength(3);
+      clustered.disconnect();
+      await cluster.close();
+    });`,
   'module.test.mjs': `
     import { Redis } from 'ioredis';
     import { createClient } from 'redis';
@@ -85,25 +154,22 @@ const FILES: Readonly<Record<string, string>> = {
   'unregistered/socket.test.js': `
     test('a project without tidelock/register reaches its own server', async () => {
       const server = require('node:net').createServer((socket) => socket.once('data', () => socket.end('+outside\\r\\n')));
-      await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+      await new Promise((resolve) => server.unref().listen(0, '127.0.0.1', resolve));
       const options = { enableReadyCheck: false, disableClientInfo: true, retryStrategy: null };
       expect(await new (require('ioredis'))(server.address().port, '127.0.0.1', options).ping()).toBe('outside');
       server.close();
     });`,
 };
 
-const CONFIG = {
-  testTimeout: 60_000,
-  projects: [
-    { transform: {}, testMatch: ['<rootDir>/*.test.js'], setupFiles: ['tidelock/register'] },
-    { transform: {}, testMatch: ['<rootDir>/unregistered/*.test.js'] },
-  ],
+/** The ways to turn tidelock on, as functions from a configuration to the source code of the extended one. */
+const SETUPS = {
+  setupFiles: (config: object) => JSON.stringify({ ...config, setupFiles: ['tidelock/register'] }),
+  withTidelock: (config: object) => `require('tidelock/jest').withTidelock(${JSON.stringify(config)})`,
 };
 const MODULE_CONFIG = {
   transform: {},
   testMatch: ['**/*.test.mjs'],
   moduleFileExtensions: ['js', 'mjs', 'cjs', 'json'],
-  setupFiles: ['tidelock/register'],
 };
 
 describe.each([29, 30])('Jest %i', (version) => {
@@ -112,11 +178,12 @@ describe.each([29, 30])('Jest %i', (version) => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   };
+  const configure = (source: string): void => write('jest.config.js', `module.exports = ${source};`);
   const jest = (nodeFlags: readonly string[], ...flags: readonly string[]) =>
     run(folder, process.execPath, ...nodeFlags, 'node_modules/jest/bin/jest.js', '--ci', ...flags);
 
   beforeAll(async () => {
-    write('package.json', JSON.stringify({ private: true, jest: CONFIG }));
+    write('package.json', JSON.stringify({ private: true }));
     const packages = [
       TARBALL,
       `jest@${version}`,
@@ -142,25 +209,69 @@ describe.each([29, 30])('Jest %i', (version) => {
     for (const [name, text] of Object.entries(FILES)) write(name, text);
   });
 
-  it.each(['--runInBand', '--maxWorkers=2'])('passes with %s', async (flag) => {
-    // Without a cache, Jest can't tell that the tests are quick enough to do without workers.
-    const output = await jest([], flag, '--no-cache');
-    expect(output).toMatch(/Tests: +8 passed, 8 total/);
-    // Jest's notes about slow exits depend on the machine's load. A real leak makes the run in band hang.
-    expect(output).not.toMatch(/Error|Warning|JEST-01/);
+  describe.each(Object.entries(SETUPS))('with %s', (_, extend) => {
+    it.each(['--runInBand', '--maxWorkers=2'])('passes with %s', async (flag) => {
+      const registered = extend({ transform: {}, testMatch: ['<rootDir>/*.test.js'] });
+      const unregistered = JSON.stringify({ transform: {}, testMatch: ['<rootDir>/unregistered/*.test.js'] });
+      configure(`{ testTimeout: 60_000, projects: [${registered}, ${unregistered}] }`);
+      // Without a cache, Jest can't tell that the tests are quick enough to do without workers.
+      const output = await jest([], flag, '--no-cache');
+      expect(output).toMatch(/Tests: +12 passed, 12 total/);
+      // Jest's notes about slow exits depend on the machine's load. A real leak makes the run in band hang.
+      expect(output).not.toMatch(/Error|Warning|JEST-01/);
+    });
+
+    it('tidelock/jest sets the variables before imports run, and rolls each test back', async () => {
+      write(
+        'setup.spec.js',
+        `const redis = new (require('ioredis'))(process.env.REDIS_URL ?? 'redis://127.0.0.1:1');
+        const upstash = require('@upstash/redis').Redis.fromEnv();
+        test.each([1, 2])('starts empty', async () => expect([await redis.incr('n'), await upstash.incr('n')]).toEqual([1, 2]));
+        afterAll(() => redis.disconnect());`,
+      );
+      const config = {
+        transform: {},
+        testMatch: ['**/setup.spec.js'],
+        setupFilesAfterEnv: ['tidelock/jest'],
+      };
+      configure(extend === SETUPS.withTidelock ? extend(config) : JSON.stringify(config));
+      expect(await jest([])).toMatch(/Tests: +2 passed, 2 total/);
+    });
+
+    it('passes with ES modules', async () => {
+      configure(extend(MODULE_CONFIG));
+      expect(await jest(['--experimental-vm-modules'])).toMatch(/Tests: +1 passed, 1 total/);
+    });
   });
 
-  it('tidelock/jest sets the variables before imports run, and rolls each test back', async () => {
-    write(
-      'setup.spec.js',
-      `const redis = new (require('ioredis'))(process.env.REDIS_URL ?? 'redis://127.0.0.1:1');
-      const upstash = require('@upstash/redis').Redis.fromEnv();
-      test.each([1, 2])('starts empty', async () => expect([await redis.incr('n'), await upstash.incr('n')]).toEqual([1, 2]));
-      afterAll(() => redis.disconnect());`,
-    );
-    const config = { transform: {}, testMatch: ['**/setup.spec.js'], setupFilesAfterEnv: ['tidelock/jest'] };
-    expect(await jest([], '--config', JSON.stringify(config))).toMatch(/Tests: +2 passed, 2 total/);
-  });
+  it.each([
+    [true, 1, /another copy of tidelock.*shareCode: false/],
+    [false, 2, /restored/],
+  ])(
+    'with shareCode: %s, loads the engine %i time(s) for two files',
+    async (shareCode, copies, restoring) => {
+      for (const file of ['code-1.spec.js', 'code-2.spec.js'])
+        write(
+          file,
+          `test('counts the copies of the engine', () => {
+          const engine = require('tidelock/register').servers.at();
+          const seen = require('node:vm').runInThisContext('globalThis.copies ??= new Set()');
+          console.log('copies:', seen.add(engine.core.constructor).size);
+          try {
+            engine.restore(new (require('tidelock').Engine)().snapshot());
+            console.log('restored');
+          } catch (error) {
+            console.log(error.message);
+          }
+        });`,
+        );
+      const config = JSON.stringify({ transform: {}, testMatch: ['**/code-*.spec.js'] });
+      configure(`require('tidelock/jest').withTidelock(${config}, { shareCode: ${shareCode} })`);
+      const output = await jest([], '--runInBand');
+      expect(output.match(/copies: \d/g)).toEqual(['copies: 1', `copies: ${copies}`]);
+      expect(output).toMatch(restoring);
+    },
+  );
 
   it('imports Lua files, and reports their coverage', async () => {
     const project = join(folder, 'lua-project');
@@ -174,10 +285,5 @@ describe.each([29, 30])('Jest %i', (version) => {
     );
     expect(uncoveredLines(project)).toEqual(UNCOVERED);
     rmSync(project, { recursive: true });
-  });
-
-  it('passes with ES modules', async () => {
-    const output = await jest(['--experimental-vm-modules'], '--config', JSON.stringify(MODULE_CONFIG));
-    expect(output).toMatch(/Tests: +1 passed, 1 total/);
   });
 });

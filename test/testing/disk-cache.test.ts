@@ -119,3 +119,24 @@ it('stores neither very long scripts nor an endless series of generated ones', (
   for (let script = 0; script < 300; script++) cache.get(`return ${script}`, () => script);
   expect(files().length).toBeLessThanOrEqual(100);
 });
+
+it('keeps entries in memory, up to a limit', () => {
+  const cache = newCache();
+  const keys = Array.from({ length: 30 }, (_, index) => String(index).padEnd(100_000));
+  for (const key of keys) cache.get(key, () => 'first');
+  for (const path of files()) rmSync(path);
+  expect([keys[0], keys[29]].map((key) => cache.get(key as string, () => 'again'))).toEqual([
+    'first',
+    'again',
+  ]);
+});
+
+it("runs a script in two engines from one entry, without sharing the script's state", () => {
+  const cache = newCache();
+  const script =
+    "local function add() return redis.call('INCR', 'n') end for i = 1, 5000 do add() end return add()";
+  for (const engine of [new Engine(), new Engine()]) {
+    engine.core.compileCache = cache;
+    expect(engine.eval(script)).toBe(5001);
+  }
+});

@@ -3,6 +3,7 @@
  * script needs many of them. A first script of 100 lines takes about 20 ms without this, and a third of that with it.
  */
 import { Engine } from '../../engine/engine.ts';
+import { isObserved } from '../../engine/option/environment.ts';
 
 /** The delay before each warm-up script, so that waiting clients are served first. */
 const PAUSE_MS = 50;
@@ -38,8 +39,7 @@ return {tokens, limit - tokens, #words}`,
 /** Runs the scripts in a separate engine, so that they leave nothing behind in the user's. */
 export function warmUp(): void {
   // `tidelock coverage` and similar commands must see only the user's scripts.
-  if (['TIDELOCK_COVERAGE', 'TIDELOCK_PROFILE', 'TIDELOCK_PORTABLE'].some((name) => name in process.env))
-    return;
+  if (isObserved()) return;
   const engine = new Engine();
   const scripts = SCRIPTS.values();
   const runNext = (): void => {

@@ -5,10 +5,15 @@ import type { TargetName } from '../../portable/target/row.ts';
 import type { EngineOptions } from './engine-option.ts';
 
 /** Turns `TIDELOCK_COMPAT` and `TIDELOCK_LIKE` into engine options. The engine validates them. */
-export function optionsOfTests(): Pick<EngineOptions, 'compat' | 'like'> {
-  const { TIDELOCK_COMPAT: compat = '', TIDELOCK_LIKE: like = '' } = process.env;
+export function optionsOfTests(environment = process.env): Pick<EngineOptions, 'compat' | 'like'> {
+  const { TIDELOCK_COMPAT: compat = '', TIDELOCK_LIKE: like = '' } = environment;
   return {
     ...(compat !== '' && { compat: compat as CompatServer }),
     ...(like !== '' && { like: like as TargetName }),
   };
+}
+
+/** Whether this process runs under a tool that observes its scripts: coverage, the profiler, the debugger or `portable`. */
+export function isObserved(): boolean {
+  return ['COVERAGE', 'PROFILE', 'DEBUG', 'PORTABLE'].some((tool) => process.env[`TIDELOCK_${tool}`]);
 }

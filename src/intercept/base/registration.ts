@@ -15,6 +15,8 @@ interface Registrations {
   /** The registration of each JavaScript realm (such as a Jest sandbox), keyed by that realm's `Object.prototype`. */
   readonly byRealm: WeakMap<object, Registration>;
   latest?: Registration;
+  /** The registration for a test runner's own code, such as `globalSetup`. It doesn't apply to test sandboxes. */
+  runner?: Registration;
   exclusive?: ExclusiveRouter | undefined;
 }
 
@@ -34,6 +36,10 @@ export function registerRealm(registration: Registration): void {
   state.latest = registration;
 }
 
+export function registerRunner(registration: Registration): void {
+  state.runner = registration;
+}
+
 /**
  * Finds the registration for the realm in which `argument` was created. A client that outlives its test file therefore
  * keeps using that file's servers, and a test file that hasn't loaded `tidelock/register` isn't redirected.
@@ -45,7 +51,7 @@ export function findRegistration(argument: unknown): Registration | undefined {
   if (found !== undefined || realm !== mainRealm) return found;
   // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Fall back to the
   // test file that registered most recently, unless that file has finished.
-  return state.latest?.hasEnded() ? undefined : state.latest;
+  return state.latest?.hasEnded() === false ? state.latest : state.runner;
 }
 
 function rootPrototype(value: unknown): object | undefined {

@@ -22,7 +22,7 @@ interface Usage {
   readonly clock: VirtualClock;
 }
 
-/** The key of a global property that exists while `tidelock/register` is active (see testing/servers.ts). */
+/** The key of a global property that exists while `tidelock/register` is active (see testing/global-servers.ts). */
 const SERVERS = Symbol.for('tidelock.servers');
 
 /** Clients whose latest connection was to an exploration's server. They look connected, but have no server of their own. */
