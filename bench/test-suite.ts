@@ -73,7 +73,8 @@ const runsJsRedisServer = Number.parseInt(process.versions.node, 10) >= 22;
 /** The first is the baseline. */
 const SETUPS: readonly Setup[] = [
   { name: 'redis-server, already running', config: 'plain', serve: () => startRedis('--bind', '127.0.0.1') },
-  { name: '`tidelock/register`', config: 'register' },
+  { name: '`tidelock/register`, through the plugin or `withTidelock`', config: 'register' },
+  { name: '`tidelock/register` in `setupFiles`', config: 'setupFile' },
   {
     name: '`tidelock exec`',
     config: 'plain',
@@ -136,9 +137,10 @@ function readReport(path: string): { readonly passed: number; readonly failures:
 /** Returns the table's rows for one runner. */
 async function measure(runner: Runner): Promise<readonly string[]> {
   writeTests(directory, runner, files);
+  const setups = SETUPS.filter(({ config }) => config in runner.configs);
   // Warm up the caches of tidelock and the file system. Jest only caches the other files in the first round.
-  for (const setup of SETUPS) await runSuite(runner, setup, ['shop-1.test']);
-  const results = SETUPS.map((setup) => ({ setup, runs: [] as Times[] }));
+  for (const setup of setups) await runSuite(runner, setup, ['shop-1.test']);
+  const results = setups.map((setup) => ({ setup, runs: [] as Times[] }));
   for (let round = 0; round < rounds; round++) {
     const first = round % results.length;
     for (const { setup, runs } of [...results.slice(first), ...results.slice(0, first)]) {

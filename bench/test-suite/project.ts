@@ -18,7 +18,8 @@ export interface Runner {
   readonly extension: string;
   /** The module that exports `test` and `expect`. */
   readonly api: string;
-  readonly configs: { readonly plain: string; readonly register: string };
+  /** The configurations without tidelock, with its plugin or wrapper, and with only its setup file. */
+  readonly configs: { readonly plain: string; readonly register: string; readonly setupFile?: string };
 }
 
 export const RUNNERS: readonly Runner[] = [
@@ -31,6 +32,8 @@ export const RUNNERS: readonly Runner[] = [
     configs: {
       plain: "module.exports = { roots: ['Jest'] };",
       register: "module.exports = require('tidelock/jest').withTidelock({ roots: ['Jest'] });",
+      // Unlike `withTidelock`, this loads the engine again for each file. In Vitest, both ways do.
+      setupFile: "module.exports = { roots: ['Jest'], setupFiles: ['tidelock/register'] };",
     },
   },
   {
@@ -47,7 +50,7 @@ export const RUNNERS: readonly Runner[] = [
   },
 ];
 
-export function configFile({ name, extension }: Runner, config: keyof Runner['configs']): string {
+export function configFile({ name, extension }: Runner, config: string): string {
   return `${name}.${config}.config.${extension}`;
 }
 
@@ -81,6 +84,6 @@ export function writeTests(directory: string, runner: Runner, files: number): vo
   const tests = compile('shop-tests.ts');
   for (let file = 1; file <= files; file++)
     writeFileSync(join(directory, name, `shop-${file}.test.${extension}`), tests);
-  for (const config of ['plain', 'register'] as const)
-    writeFileSync(join(directory, configFile(runner, config)), configs[config]);
+  for (const [config, text] of Object.entries(configs))
+    writeFileSync(join(directory, configFile(runner, config)), text);
 }
