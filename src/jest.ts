@@ -43,7 +43,7 @@ export interface JestOptions extends LuaTestOptions {
   readonly redirect?: boolean;
   /**
    * Whether each Jest worker loads the servers' code once, instead of once per test file. This is faster, and each file
-   * still has its own data and clock. Turn it off to restore a snapshot of your own `Engine` into one of `servers`.
+   * still has its own data and clock. Turn it off to pass snapshots between your own `Engine` and those of `servers`.
    *
    * @defaultValue `true`
    */

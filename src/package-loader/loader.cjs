@@ -52,9 +52,9 @@ function createJestReader() {
   const requireAnyTime = (name) =>
     name === 'node:module' ? jestModule : (getBuiltinModule?.(name) ?? require(name));
   const { readFileSync } = requireAnyTime('node:fs');
-  return (file, contents) => {
+  return (file) => {
     const filename = __filename.replace(/loader(?=\.cjs$)/, file);
-    const text = `${contents ?? readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
+    const text = `${readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
     const exported = {};
     new Function('exports', 'require', '__filename', 'jest', text)(exported, requireAnyTime, filename, jest);
     return exported;
@@ -91,7 +91,6 @@ function runRetained(file, { version, contents }) {
   } catch {
     // The file is missing, incomplete or from another version of the package.
   }
-  if (isInJest) return readInJest(file, contents);
   const exported = {};
   const filename = pathOf(file);
   const parameters = ['exports', 'require', '__filename'];
@@ -108,6 +107,8 @@ function runRetained(file, { version, contents }) {
  * src/base/package-files.ts.
  */
 load.retainFiles = () => {
+  // A test file doesn't outlive its package, and Jest fails the run if a timer calls `require` after the last test.
+  if (isInJest) return;
   // If tidelock has been bundled into an application, there is nothing to read, because the bundle already contains the
   // whole package.
   if (typeof __filename === 'undefined' || !/[\\/]part[\\/]loader\.cjs$/.test(__filename)) return;

@@ -100,7 +100,6 @@ export async function listen(
   const { path, protectedMode, tls } = options;
   if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
   const acceptor = new Acceptor(core, commands);
-  const retaining = retainFilesSoon();
   const termsOf = (place?: string): ListenerTerms => ({
     accept: (socket) => acceptor.accept(socket, place),
     backlog: core.config['tcp-backlog'],
@@ -108,6 +107,7 @@ export async function listen(
   const tcp = new TcpListener({ ...termsOf(), tls });
   const name: PortName = tls === undefined ? 'port' : 'tls-port';
   if (path === undefined || options.port !== undefined) await openPort(core, tcp, name, options);
+  const retaining = retainFilesSoon();
   const move = movePort(core, tcp);
   if (tcp.port !== 0) core.listening[name] = move;
   let unix: NetServer | undefined;

@@ -81,6 +81,7 @@ class Mirror {
   #copy(original: object): object {
     const copy = {};
     for (const key of Reflect.ownKeys(original)) this.#define(copy, original, key, original);
+    this.#wrappers.set(original, copy);
     return copy;
   }
 

@@ -110,6 +110,7 @@ const FILES: Readonly<Record<string, string>> = {
       expect(engine.eval('return {{1}}')[0]).toBeInstanceOf(Array);
       for (const each of [engine, engine.fork()]) expect(each).toBeInstanceOf(Engine);
       expect(servers.at('localhost')).toBe(engine);
+      expect(engine.clock).toBe(engine.clock);
       for (const type of [CommandError, Error]) expect(() => engine.call('INCR', 'user')).toThrow(type);
       expect(() => servers.configure({ misspelled: 1 })).toThrow(TypeError);
       expect(() => engine.clock.advance(1)).toThrow(TypeError);
@@ -272,6 +273,21 @@ describe.each([29, 30])('Jest %i', (version) => {
       expect(output).toMatch(restoring);
     },
   );
+
+  it('passes if a file leaves a server listening while the next one runs', async () => {
+    for (const file of ['listens-1.spec.js', 'listens-2.spec.js'])
+      write(
+        file,
+        `test('listens', async () => {
+          await new Promise((resolve) => setTimeout(resolve, 1200));
+          (await new (require('tidelock').Engine)().listen()).unref();
+        });`,
+      );
+    configure(JSON.stringify({ transform: {}, testMatch: ['**/listens-*.spec.js'] }));
+    const output = await jest([], '--runInBand');
+    expect(output).toMatch(/Tests: +2 passed, 2 total/);
+    expect(output).not.toMatch(/Error/);
+  });
 
   it('imports Lua files, and reports their coverage', async () => {
     const project = join(folder, 'lua-project');
