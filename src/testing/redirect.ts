@@ -1,10 +1,10 @@
 /** Turns on the hooks that connect every Redis client in the current realm to the embedded servers. */
-import { findJest } from '../intercept/base/jest-modules.ts';
 import { type Registration, registerRealm, registerRunner } from '../intercept/base/registration.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
 import { usesUpstash } from '../upstash/environment.ts';
 import { servers } from './global-servers.ts';
+import { currentRealm, haveTestsEnded } from './test-realm.ts';
 import { registerUpstash } from './upstash.ts';
 
 const REDIRECTED = Symbol.for('tidelock.redirected');
@@ -29,11 +29,11 @@ export function redirectRunner(environment: NodeJS.ProcessEnv): void {
 
 function hookClients(environment: NodeJS.ProcessEnv): Omit<Registration, 'prepareThread'> {
   const { router } = servers;
-  const jest = findJest();
-  if (jest !== undefined) redirectLibrariesInJest(router, jest);
+  const realm = currentRealm();
+  if (realm.jest !== undefined) redirectLibrariesInJest(router, realm.jest);
   else if (!isRedirected()) redirectLibraries(router);
   Object.defineProperty(servers, REDIRECTED, { value: true });
   hookSockets();
   if (usesUpstash(environment)) registerUpstash(router, environment);
-  return { router, hasEnded: () => jest?.isEnvironmentTornDown?.() === true };
+  return { router, hasEnded: () => haveTestsEnded(realm) };
 }

@@ -13,7 +13,9 @@ export function optionsOfTests(environment = process.env): Pick<EngineOptions, '
   };
 }
 
+const TOOL_VARIABLES = ['TIDELOCK_COVERAGE', 'TIDELOCK_PROFILE', 'TIDELOCK_DEBUG', 'TIDELOCK_PORTABLE'];
+
 /** Whether this process runs under a tool that observes its scripts: coverage, the profiler, the debugger or `portable`. */
 export function isObserved(): boolean {
-  return ['COVERAGE', 'PROFILE', 'DEBUG', 'PORTABLE'].some((tool) => process.env[`TIDELOCK_${tool}`]);
+  return TOOL_VARIABLES.some((name) => process.env[name]);
 }
