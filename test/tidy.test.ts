@@ -215,7 +215,7 @@ describe('source files', () => {
     expect(variables, 'make it a field of the object that owns it').toEqual([]);
   });
 
-  it('use restricted functions only where they are allowed', () => {
+  it("call the functions on this test's RESTRICTED list only in the files that the list allows", () => {
     const wrong = sources.flatMap(({ path, text }) =>
       text.split('\n').flatMap((line, index) => {
         const code = line.replace(/^\s*(\/\/|\/?\*).*$/, '');

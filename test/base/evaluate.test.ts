@@ -7,6 +7,6 @@ it("evaluateHere runs code in the caller's realm, and shows the given file name 
   expect(make().stack).toContain('some-file.js:2');
 });
 
-it('IS_MAIN_REALM is true in this test environment', () => {
+it("IS_MAIN_REALM is true under Vitest, which runs tests in Node's main JavaScript realm", () => {
   expect(IS_MAIN_REALM).toBe(true);
 });

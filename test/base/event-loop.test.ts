@@ -87,7 +87,7 @@ describe('with fake timers installed', () => {
     expect(engine.clock.nowMs()).toBeGreaterThan(1_700_000_000_000);
   });
 
-  it('a module that is loaded afterwards still finds the real timers', async () => {
+  it('the event-loop module still uses the real timers if it is imported after the fake ones were installed', async () => {
     vi.useFakeTimers({ toFake: [...FAKED], now: 0 });
     const path = '../../src/base/event-loop.ts?loaded-late';
     const late = (await import(path)) as typeof import('../../src/base/event-loop.ts');

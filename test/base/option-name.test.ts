@@ -40,7 +40,7 @@ describe('option name validation', () => {
     [6379, 'TypeError: Thing takes an object of options, not 6379'],
     ['ttlMs', 'TypeError: Thing takes an object of options, not a string'],
     [['ttlMs'], 'TypeError: Thing takes an object of options, not an array'],
-  ])('checks the options %j, with the result: %s', (options, expected) => {
+  ])('given the options %j, accepts them (undefined) or throws this error: %s', (options, expected) => {
     expect(errorFor(options)).toBe(expected);
   });
 

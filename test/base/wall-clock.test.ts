@@ -32,7 +32,7 @@ it('has microsecond resolution and never goes backwards', () => {
   expect(pass(0.01) - last).toBeLessThanOrEqual(11);
 });
 
-it('reads the system clock only near a millisecond boundary, and always agrees on the millisecond', () => {
+it('the microsecond clock reads the system clock only near a millisecond boundary, yet agrees on the millisecond', () => {
   const { now, pass, asked } = fakeClocks();
   for (let i = 0; i < 5000; i++) expect(Math.floor(pass(0.0021) / 1000)).toBe(Math.floor(now.wall));
   expect(asked.times).toBeLessThan(1000);
@@ -43,7 +43,7 @@ it('reads the system clock only near a millisecond boundary, and always agrees o
 it.each([
   ['after the machine has been suspended', 3_600_000],
   ['when the clock is set back', -90_000],
-])('follows the system clock %s', (_title, stepMs) => {
+])('the microsecond clock jumps with the system clock %s', (_title, stepMs) => {
   const { now, pass } = fakeClocks();
   const before = pass(1);
   now.wall += stepMs;

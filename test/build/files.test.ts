@@ -17,7 +17,7 @@ const PARTS = {
   lua: chunk(),
 };
 
-it('copies a small shared chunk into each file that needs it', () => {
+it('the build copies a small shared bundle chunk into each output file that imports it', () => {
   const files = new Files(
     new Map(
       Object.entries({
@@ -43,7 +43,7 @@ it('copies a small shared chunk into each file that needs it', () => {
   ]);
 });
 
-it('gives a chunk that only a dynamic import() loads its own file, however small it is', () => {
+it('the build gives a dynamically imported bundle chunk its own output file, however small it is', () => {
   const chunks = {
     ...PARTS,
     'shared-core': chunk(),
@@ -54,7 +54,7 @@ it('gives a chunk that only a dynamic import() loads its own file, however small
   expect(files.chunksOf.get(files.fileOf('shared-late'))).toEqual(new Set(['shared-late', 'shared-small']));
 });
 
-it("puts each chunk's dependencies either in the same file or in the file that fileOf() names", () => {
+it("the build puts each bundle chunk's dependencies in the same output file, or in the one that fileOf() names", () => {
   const names = ['hash-commands', 'zset-commands', ...'abcdefgh'].map((name) =>
     name.length > 1 ? name : `shared-${name}`,
   );

@@ -26,7 +26,7 @@ function examplesOf(command: Command): readonly string[] {
 const COMMANDS = commandsBelow(createProgram()).map((each) => [fullName(each, each.name()), each] as const);
 
 describe.each(COMMANDS)('%s --help', (name, command) => {
-  it('has a group, a one-line summary and a description', () => {
+  it('has a help group heading, a one-line summary and a longer description', () => {
     expect(command.helpGroup()).toMatch(/^[A-Z].*:$/);
     expect(command.summary()).toMatch(/^[A-Z].{9,63}[^.]$/);
     expect(command.description().length).toBeGreaterThan(command.summary().length);
@@ -61,7 +61,7 @@ describe('tidelock --help', () => {
 });
 
 describe('createProgram', () => {
-  it('adds only the subcommand that is called', () => {
+  it("registers only the named subcommand when it is given a subcommand's name", () => {
     for (const name of createProgram().commands.map((each) => each.name()))
       expect(createProgram(name).commands.map((each) => each.name())).toEqual([name]);
   });

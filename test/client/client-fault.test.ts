@@ -116,7 +116,7 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
     }),
   );
 
-  describe('behind a sentinel', () => {
+  describe('locks through a client that finds its master with Sentinel', () => {
     let port: number;
     let stop: () => Promise<void>;
     beforeAll(async () => {

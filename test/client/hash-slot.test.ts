@@ -14,7 +14,7 @@ describe('the hash slot of a key', () => {
     ['foo{bar}{zap}', 5061],
     ['', 0],
     ['é', 10180],
-  ])('of %o is %i', (key, slot) => {
+  ])('for the key %o is %i', (key, slot) => {
     expect(slotOf(key)).toBe(slot);
   });
 });

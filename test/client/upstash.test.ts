@@ -26,7 +26,7 @@ it('grants a lock to one caller at a time, and then to the waiting one', async (
   expect(events).toEqual(['start', 'end', 'start', 'end']);
 });
 
-it('locks correctly if every request is repeated because its response was lost', async () => {
+it('a lock stays exclusive if the Upstash SDK sends every request twice because the first response was lost', async () => {
   const realFetch = fetch;
   let count = 0;
   vi.stubGlobal('fetch', async (...request: Parameters<typeof fetch>) => {

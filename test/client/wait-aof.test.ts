@@ -255,21 +255,24 @@ describe.each<[ServerName, string, 'granted' | 'refused']>([
   ['valkey-server', 'always', 'granted'],
   ['valkey-server', 'everysec', 'refused'],
 ])('%s with appendfsync %s', (server, policy, expected) => {
-  it.skipIf(!isInstalled(server))(`a lock with waitForDisk is ${expected} (needs ${server})`, async () => {
-    const oracle = await requireOracle(['--appendonly', 'yes', '--appendfsync', policy], { server });
-    const redis = new Redis(oracle.port);
-    const locks = new Redlock([redis], { waitForDisk: true, instanceTimeoutMs: 5_000, waitMs: 0 });
-    try {
-      const outcome = await locks.acquire('a').catch((error: unknown) => error);
-      if (expected === 'granted') expect(outcome).toMatchObject({ isHeld: true });
-      else
-        expect(String(outcome)).toMatch(
-          /everysec, this server replies to WAITAOF before .*: set appendfsync to always/,
-        );
-    } finally {
-      await locks.close();
-      redis.disconnect();
-      await oracle.stop();
-    }
-  });
+  it.skipIf(!isInstalled(server))(
+    `acquiring a lock with waitForDisk is ${expected} (needs ${server})`,
+    async () => {
+      const oracle = await requireOracle(['--appendonly', 'yes', '--appendfsync', policy], { server });
+      const redis = new Redis(oracle.port);
+      const locks = new Redlock([redis], { waitForDisk: true, instanceTimeoutMs: 5_000, waitMs: 0 });
+      try {
+        const outcome = await locks.acquire('a').catch((error: unknown) => error);
+        if (expected === 'granted') expect(outcome).toMatchObject({ isHeld: true });
+        else
+          expect(String(outcome)).toMatch(
+            /everysec, this server replies to WAITAOF before .*: set appendfsync to always/,
+          );
+      } finally {
+        await locks.close();
+        redis.disconnect();
+        await oracle.stop();
+      }
+    },
+  );
 });

@@ -202,7 +202,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
     },
   );
 
-  it("steps through the lab's example run with the arrow keys", async () => {
+  it("the left arrow key selects an earlier event in the lock-safety lab's example run", async () => {
     await open('docs/test-tools/lab.html');
     await page.getByRole('link', { name: 'step through it' }).click();
     await page.waitForURL(/picture\/run\.html/);

@@ -38,7 +38,7 @@ function cacheFilesByPart(): ReadonlyMap<string, string> {
   return new Map(listCacheFiles().map((path) => [path.replace(/^.*[/\\]([a-z]+)-.*$/, '$1'), path]));
 }
 
-it('the V8 code cache is updated by the first four processes, and only read by later ones', () => {
+it('the V8 code cache is updated by the first four processes that load the package, and only read by later ones', () => {
   const writers = [1, 2, 3, 4, 5, 6].map(() => {
     expect(run()).toBe('value');
     return readFileSync(cacheFilesByPart().get('lua') as string).at(-1);
@@ -46,7 +46,7 @@ it('the V8 code cache is updated by the first four processes, and only read by l
   expect(writers).toEqual([1, 2, 3, 4, 4, 4]);
 });
 
-it('the V8 code cache is written for a late-loading file in a Vitest worker that is killed', () => {
+it('the V8 code cache is written for a lazily loaded module, even in a Vitest worker that is killed at the end', () => {
   const file = write(
     'late-script.test.mjs',
     `import { setTimeout } from 'node:timers/promises';

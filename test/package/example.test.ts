@@ -83,7 +83,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
 };
 
 describe('the examples', () => {
-  it('all have an expected output in this test', () => {
+  it("each have an entry in this test's table of expected outputs", () => {
     expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual(
       Object.keys(EXPECTED),
     );

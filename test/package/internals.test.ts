@@ -7,7 +7,7 @@ import { APP, run, write } from './run.ts';
 
 const DIST = join(APP, 'node_modules/tidelock/dist');
 
-it('declares types only for classes that users can import', () => {
+it('the published .d.ts files declare only classes that an entry point exports', () => {
   const read = (name: string): string => readFileSync(join(DIST, name), 'utf8');
   const files = readdirSync(DIST).filter((name) => name.endsWith('.d.ts'));
   const declared = files.flatMap((name) => read(name).match(/(?<=^declare (?:abstract )?class )\w+/gm) ?? []);

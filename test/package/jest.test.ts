@@ -226,7 +226,7 @@ describe.each(sampleCases([29, 30], 1))('Jest %i', (version) => {
 
   describe.each(Object.entries(SETUPS))('with %s', (_, extend) => {
     it.each(sampleCases(['--runInBand', '--maxWorkers=2'], 1))(
-      "passes a sample project's tests with %s",
+      "passes a sample project's tests when run with the flag %s",
       async (flag) => {
         const registered = extend({ transform: {}, testMatch: ['<rootDir>/*.test.js'] });
         const unregistered = JSON.stringify({
@@ -269,7 +269,7 @@ describe.each(sampleCases([29, 30], 1))('Jest %i', (version) => {
     [true, 1, /another copy of tidelock.*shareCode: false/],
     [false, 2, /restored/],
   ])(
-    'with shareCode: %s, loads the engine %i time(s) for two files',
+    "with the option shareCode: %s, loads tidelock's engine code %i time(s) for two test files",
     async (shareCode, copies, restoring) => {
       for (const file of ['code-1.spec.js', 'code-2.spec.js'])
         write(

@@ -159,7 +159,7 @@ it.each([
   ['--import', 'main.mjs'],
   ['--import', 'main.cjs'],
   ['--require', 'main.cjs'],
-])('Node runs imported scripts with %s tidelock/lua-loader %s', async (flag, main) => {
+])('Node runs imported .lua files when started as `node %s tidelock/lua-loader %s`', async (flag, main) => {
   const directory = join(APP, `lua-node${flag}-${main}`);
   const call =
     "refill(engine, 'stock', 5).then(() => buy(engine, 'stock', 2)).then((reply) => console.log(reply.join()));";

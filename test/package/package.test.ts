@@ -61,7 +61,7 @@ describe('a sample program that uses the installed package', () => {
     ['in CommonJS', 'main.cjs', COMMON_JS],
     ['with engines from ES modules and locks from CommonJS', 'esm-cjs.mjs', mixedModuleFormats('esm', 'cjs')],
     ['with engines from CommonJS and locks from ES modules', 'cjs-esm.mjs', mixedModuleFormats('cjs', 'esm')],
-  ])('runs %s', async (_, name, text) => {
+  ])('runs to completion %s', async (_, name, text) => {
     expect(await run(APP, process.execPath, write(name, text))).toContain('the job is done');
   });
 

@@ -90,9 +90,12 @@ groups.push([
         "await (await import('tidelock/race')).explore({ client: 'redis', clients: [() => {}, () => {}] })",
         'requires redis 4 or later, but 3.',
       ],
-    ])('%s throws an error that names the required version', async (program, message) => {
-      await expect(runModule(program)).rejects.toThrow(message);
-    });
+    ])(
+      'with an outdated client library installed, %s throws an error that names the required version',
+      async (program, message) => {
+        await expect(runModule(program)).rejects.toThrow(message);
+      },
+    );
 
     it('tidelock/lab throws an error that names the required fast-check version', async () => {
       await expect(run(directory, process.execPath, ...LAB)).rejects.toThrow(

@@ -89,7 +89,7 @@ it('the CLI still accepts the commands and options of every release', async () =
   }
 });
 
-describe.each(['snapshot', 'aof'])('the %s', (kind) => {
+describe.each(['snapshot', 'aof'])("a data directory's %s", (kind) => {
   it.each(releasesWithFile(kind))('written by version %s loads without data loss', async (release) => {
     const { Engine } = (await import(pathToFileURL(join(PACKAGE, 'dist/index.js')).href)) as typeof Tidelock;
     const dir = join(APP, `${kind}-${release}`);

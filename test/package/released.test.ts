@@ -49,7 +49,7 @@ describe('a command line written for a released version', () => {
     ],
     ['lab explore -l tidelock --late 1 -s 1 --rounds 1', /^tidelock, 2 clients on 3 instances: /],
     ['lab compare --seeds 1 --json figures.json', /\| exclusion \|/],
-  ])('`tidelock %s` still works', async (line, printed) => {
+  ])('`tidelock %s` still succeeds and prints the expected output', async (line, printed) => {
     expect(await node('node_modules/tidelock/dist/cli.js', ...line.split(' '))).toMatch(printed);
   });
 });

@@ -80,7 +80,7 @@ describe("explore in a user's test", () => {
   it.each([
     ['vi', 'race-mock.test.mjs', "import { it, vi } from 'vitest'; import { explore } from 'tidelock/race';"],
     ['jest', 'race-mock.test.js', "const { explore } = require('tidelock/race');"],
-  ])('respects %s.mock in modules loaded with `load`', async (mock, name, head) => {
+  ])('applies %s.mock() to the modules that its `load` option imports', async (mock, name, head) => {
     write('race-mailer.cjs', "throw new Error('the real mailer has run');");
     write('race-app.cjs', RACE_APP);
     const runner =
@@ -104,7 +104,7 @@ describe("explore in a user's test", () => {
       "const { it } = require('node:test'); const { explore } = require('tidelock/race');",
     ],
     ['Jest', 'race.test.js', "const { explore } = require('tidelock/race');"],
-  ])('finds a race under %s (%s)', async (runner, name, head) => {
+  ])('finds a race condition when run under %s (test file %s)', async (runner, name, head) => {
     const file = write(name, race(head));
     const words: Readonly<Record<string, readonly string[]>> = {
       vitest: [tool('vitest/vitest.mjs'), 'run', LONG_TIMEOUT, file],
@@ -149,7 +149,7 @@ test('fake timers move keys, and stop no reply', async () => {
 `;
 
 describe('a one-line setup for a service that creates its own Redis clients', () => {
-  it('works in Jest with jest.mock', async () => {
+  it('redirects the clients to the embedded server in Jest with jest.mock', async () => {
     const head = `
 const runner = jest;
 jest.mock('ioredis', () => require('tidelock/ioredis'));
@@ -168,7 +168,7 @@ const { engine } = require('tidelock/jest');`;
     expect(output).not.toContain('JEST-01'); // Jest's warning that a file's modules were used after it finished
   });
 
-  it('works in Vitest with setupFiles', async () => {
+  it('redirects the clients to the embedded server in Vitest with setupFiles', async () => {
     const head = `
 import { expect, test, vi } from 'vitest';
 import { Redis } from 'ioredis';
@@ -191,7 +191,7 @@ const runner = vi;`;
   });
 });
 
-it('works in Jest with moduleNameMapper', async () => {
+it("Jest's moduleNameMapper can redirect ioredis and node-redis clients to the embedded server", async () => {
   const file = write(
     'mapper.jest.js',
     `const { Redis } = require('ioredis');

@@ -32,7 +32,7 @@ const walkthroughs = [...readGuides()]
   .map(([page, text]) => ({ page, steps: parseSteps(text) }))
   .filter(({ steps }) => steps.some(({ kind }) => kind !== 'file'));
 
-it('runs the README, every quick start and every recipe with code', () => {
+it('the walkthrough tests cover the README, every quick start and every recipe with code', () => {
   const expected = [...readGuides().keys()].filter((page) =>
     /^README|quick-start|recipes\/(?!ci)/.test(page),
   );

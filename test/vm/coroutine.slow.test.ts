@@ -9,7 +9,7 @@ const MAIN_CHUNK_ONLY = new Set(['coroutine/basic.lua', 'coroutine/running.lua',
 const programs = readPrograms('vm').filter(({ name }) => !MAIN_CHUNK_ONLY.has(name));
 
 it.each(sampleCases(programs, 50))(
-  '$name prints the same output inside a coroutine',
+  'the Lua program $name prints the same output inside a coroutine as outside one',
   ({ source, name, expected }) => {
     const { vm, output } = makeVm();
     vm.globals.set('main', vm.compile(source, `@${name.split('/').at(-1)}`));

@@ -20,15 +20,21 @@ function expected(list: readonly Program[]): readonly string[] {
 export function programContract(isSelected: (program: Program) => boolean): void {
   const programsOf = (world: Runtime) => readPrograms(world).filter(isSelected);
 
-  it.each(programsOf('vm'))('$name prints the output in its expect comments', (program) => {
-    expect(printedByVm(program)).toBe(program.expected);
-  });
+  it.each(programsOf('vm'))(
+    'the Lua program $name prints the output that its `expect` comments specify',
+    (program) => {
+      expect(printedByVm(program)).toBe(program.expected);
+    },
+  );
 
   const printedByScript = scriptPrinter();
 
-  it.each(programsOf('script'))('$name prints its expected output when run with EVAL', (program) => {
-    expect(printedByScript(program)).toBe(program.expected);
-  });
+  it.each(programsOf('script'))(
+    'the Lua program $name prints its expected output when run with EVAL',
+    (program) => {
+      expect(printedByScript(program)).toBe(program.expected);
+    },
+  );
 
   it.skipIf(!hasLua51)('the real lua5.1 prints the expected output of every program', () => {
     const list = programsOf('lua5.1');

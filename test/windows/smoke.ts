@@ -43,7 +43,7 @@ async function runShellStep({ text, input, fails }: ShellStep, workspace: Worksp
 
 const quickStarts: Record<string, readonly Step[]> = JSON.parse(readFileSync('quick-starts.json', 'utf8'));
 for (const [page, steps] of Object.entries(quickStarts))
-  test(`${page} works as printed`, async () => {
+  test(`on Windows, the steps in ${page} run and print the documented output`, async () => {
     const workspace = new Workspace();
     workspace.write('package.json', '{ "private": true }');
     let output = '';
@@ -59,7 +59,7 @@ for (const [page, steps] of Object.entries(quickStarts))
     }
   });
 
-test('serve keeps a second server out, and its successor has every write after a crash', async () => {
+test('tidelock serve rejects a second server on its directory, and keeps every write after it is killed and restarted', async () => {
   const workspace = new Workspace();
   const options = ['--dir', 'my data', '--appendonly', 'yes'];
   const first = await serve(workspace, ...options);
@@ -79,7 +79,7 @@ test('serve keeps a second server out, and its successor has every write after a
   rmSync(join(workspace.path, 'my data'), { recursive: true });
 });
 
-test('exec and lock run .cmd programs, and pass on their arguments and exit codes', async () => {
+test('tidelock exec and tidelock lock run .cmd programs, and pass on their arguments and exit codes', async () => {
   const workspace = new Workspace();
   workspace.write('package.json', '{ "scripts": { "job": "node job.cjs" } }');
   workspace.write(
@@ -91,7 +91,7 @@ test('exec and lock run .cmd programs, and pass on their arguments and exit code
   ok(output.includes('["two words",true]'), output);
 });
 
-test('lock kills its command when it is killed itself', async () => {
+test('killing tidelock lock also kills the command that it runs', async () => {
   const workspace = new Workspace();
   const job = ['node', '-e', "console.log('started'); setInterval(Date, 1000)"];
   const lock = workspace.tidelock('lock', 'job', '--url', shared.url, '--', ...job);
@@ -99,7 +99,7 @@ test('lock kills its command when it is killed itself', async () => {
   await lock.kill();
 });
 
-test('lint takes backslashes and drive letters', async () => {
+test('tidelock lint accepts paths with backslashes and drive letters', async () => {
   const workspace = new Workspace();
   const [, absolute = ''] = ['a/relative', 'b/absolute', 'c/matched'].map((name) =>
     workspace.write(`lua/${name}.lua`, MISTAKE),
@@ -109,7 +109,7 @@ test('lint takes backslashes and drive letters', async () => {
   match(output, /INCRR/);
 });
 
-test('the language server understands the file URIs of VS Code', async () => {
+test('the language server accepts Windows file URIs as VS Code writes them', async () => {
   const workspace = new Workspace();
   const toUri = (path: string) =>
     pathToFileURL(path).href.replace(/\/(\w):/, (_, drive: string) => `/${drive.toLowerCase()}%3A`);
@@ -136,7 +136,7 @@ test('the language server understands the file URIs of VS Code', async () => {
   await server.kill();
 });
 
-test('fuzz finds a bug in a script that a program calls, and debug stops in it', async () => {
+test('tidelock fuzz finds a bug in a script that a program calls, and tidelock debug stops in that script', async () => {
   const workspace = new Workspace();
   workspace.write('take.lua', "local left = redis.call('GET', KEYS[1]) - 1\nreturn left\n");
   workspace.write(

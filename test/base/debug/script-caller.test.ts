@@ -3,7 +3,7 @@ import { noteScriptCalls, takeCaller } from '../../../src/base/debug/script-call
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it('reports the source line of a recorded script call, unless two lines made the same call', () => {
+it('the debugger finds the application line that called a script, unless two lines made the same call', () => {
   vi.stubEnv('TIDELOCK_DEBUG', 'yes');
   const client = { send: (_: readonly unknown[]) => {} };
   noteScriptCalls(client, 'send', (words: readonly unknown[]) => words);

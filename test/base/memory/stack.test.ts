@@ -26,7 +26,7 @@ function overflowStack(): { readonly calls: number; readonly complaint: number }
 }
 
 it.each([0, 1_000, 1_000_000])(
-  'after %i warm-up calls, the stack check throws shortly before the stack overflows',
+  'after %i warm-up calls, the check for free stack space throws shortly before a real stack overflow',
   (before) => {
     for (let i = 0; i < before; i++) checkWrapper();
     overflowStack();

@@ -161,7 +161,7 @@ describe.skipIf(lua.status !== 0)("doubles are formatted like lua5.1's string.fo
     ...[0, 5, 20].map((p) => [`%.${p}e`, (v: number) => exponentialFormat(v, p)] as const),
   ];
 
-  it.each(rows)('%s', (spec, print) => {
+  it.each(rows)('gives the same output as lua5.1 for random doubles in the format %s', (spec, print) => {
     const values = fc.sample(anyDouble, { seed: 7, numRuns: 2000 });
     const program = `for l in io.lines() do print(string.format('${spec}', tonumber(l))) end`;
     const input = values.map((value) => (Object.is(value, -0) ? '-0' : String(value))).join('\n');

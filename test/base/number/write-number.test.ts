@@ -9,7 +9,7 @@ const anyDouble = fc.oneof(
   fc.tuple(fc.integer(), fc.integer({ min: 0, max: 40 })).map(([n, power]) => n / 2 ** power),
 );
 
-it('the buffer fast path writes the same bytes as formatG, or declines the number', () => {
+it('writeGFast writes a double into a buffer with the same digits as formatG, or returns undefined', () => {
   const out = Buffer.alloc(40);
   let written = 0;
   fc.assert(

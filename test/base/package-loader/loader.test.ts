@@ -28,7 +28,7 @@ function loaderOf(chunks: Readonly<Record<string, string>>) {
   return { load: module.exports, read };
 }
 
-it('a chunk can import from other chunks and from packages', () => {
+it("a bundle chunk run by the package's loader can import from other chunks and from packages", () => {
   const { load } = loaderOf({
     main: 'import{two as deux,one}from"./shared.js";import{join}from"node:path";var path=join("a",one+deux);export{path as default,one};',
     shared: 'var one="1",zwei="2";export{one,zwei as two};',
@@ -36,7 +36,7 @@ it('a chunk can import from other chunks and from packages', () => {
   expect(load('main')).toEqual({ default: `a${sep}12`, one: '1' });
 });
 
-it("a chunk can define functions with the same names as the loader's", () => {
+it("a bundle chunk can define functions named load and later without clashing with the loader's own", () => {
   const { load } = loaderOf({
     main: 'import{load}from"./shared.js";function later(){return load()}export{later};',
     shared: 'function load(){return 42}export{load};',
@@ -77,23 +77,26 @@ it.each<[string, (path: string) => void]>([
   ['removed', (path) => rmSync(path)],
   ['truncated', (path) => writeFileSync(path, '')],
   ['replaced', (path) => writeFileSync(path, versionFile('a newer version'))],
-])('still loads the original code if its file is %s at the moment of loading', (_, change) => {
-  const home = mkdtempSync(join(tmpdir(), 'tidelock-loader-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
-  const part = join(home, 'part');
-  const main = join(part, 'main.cjs');
-  mkdirSync(part);
-  writeFileSync(main, versionFile('original'));
-  const require = createRequire(main);
-  const readChanged = () => {
-    change(main);
-    return require(main);
-  };
-  const module = { exports: Object.assign((_name: string): unknown => ({}), { retainFiles() {} }) };
-  const parameters = ['module', 'require', 'READ', 'FILE', '__filename', '__dirname', 'process'];
-  const loader = new Function(...parameters, readFileSync(LOADER, 'utf8'));
-  const withoutCache = { env: { NODE_DISABLE_COMPILE_CACHE: '1' } };
-  loader(module, require, { main: readChanged }, {}, join(part, 'loader.cjs'), part, withoutCache);
-  module.exports.retainFiles();
-  expect(module.exports('main')).toEqual({ v: 'original' });
-});
+])(
+  "the loader still runs the original code if the package's file is %s just as it is being loaded",
+  (_, change) => {
+    const home = mkdtempSync(join(tmpdir(), 'tidelock-loader-'));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    const part = join(home, 'part');
+    const main = join(part, 'main.cjs');
+    mkdirSync(part);
+    writeFileSync(main, versionFile('original'));
+    const require = createRequire(main);
+    const readChanged = () => {
+      change(main);
+      return require(main);
+    };
+    const module = { exports: Object.assign((_name: string): unknown => ({}), { retainFiles() {} }) };
+    const parameters = ['module', 'require', 'READ', 'FILE', '__filename', '__dirname', 'process'];
+    const loader = new Function(...parameters, readFileSync(LOADER, 'utf8'));
+    const withoutCache = { env: { NODE_DISABLE_COMPILE_CACHE: '1' } };
+    loader(module, require, { main: readChanged }, {}, join(part, 'loader.cjs'), part, withoutCache);
+    module.exports.retainFiles();
+    expect(module.exports('main')).toEqual({ v: 'original' });
+  },
+);

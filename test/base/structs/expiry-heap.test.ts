@@ -54,7 +54,7 @@ describe('ExpiryHeap', () => {
     expect(drained).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  it('handles unknown slots and an empty heap', () => {
+  it('returns undefined or false for an unknown slot, and Infinity as the next expiry time when empty', () => {
     const heap = new ExpiryHeap();
     expect([heap.get(9), heap.has(9), heap.remove(9), heap.peekSlot(), heap.peekAtMs()]).toEqual([
       undefined,

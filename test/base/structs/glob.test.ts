@@ -53,11 +53,14 @@ const ROWS: readonly (readonly [pattern: string, yes: readonly string[], no: rea
 ];
 
 describe('compileGlob', () => {
-  test.each(ROWS)('matches %j like redis-server', (pattern, yes, no) => {
-    const matches = compileGlob(bytes(pattern));
-    expect(yes.filter((value) => !matches(bytes(value)))).toEqual([]);
-    expect(no.filter((value) => matches(bytes(value)))).toEqual([]);
-  });
+  test.each(ROWS)(
+    'compiles the pattern %j to a matcher that accepts and rejects the same strings as redis-server',
+    (pattern, yes, no) => {
+      const matches = compileGlob(bytes(pattern));
+      expect(yes.filter((value) => !matches(bytes(value)))).toEqual([]);
+      expect(no.filter((value) => matches(bytes(value)))).toEqual([]);
+    },
+  );
 
   it.each([
     ['ABC*', ['abc', 'aBcd'], ['ab']],

@@ -119,7 +119,7 @@ describe('RankedTree', () => {
     }
   });
 
-  it('keeps its node bounds valid while whole ranges are emptied and refilled', () => {
+  it('stays sorted and consistent while whole ranges of entries are deleted and inserted again', () => {
     const world = new ManualWorld({ seed: 3 });
     const pick = (below: number): number => Math.floor(world.random() * below);
     const tree = new RankedTree();
@@ -203,7 +203,7 @@ describe('RankedTree', () => {
     expect(visits).toBe(9);
   });
 
-  it('a cursor moves to both ends and stops there', () => {
+  it('a cursor steps forward to the last entry and back to the first, and goes no further', () => {
     const tree = treeOf(Array.from({ length: 200 }, (_, i): Entry => [i, name(i)]));
     const cursor = tree.at(100);
     let steps = 0;

@@ -187,7 +187,7 @@ const operation = fc.oneof(
 describe.skipIf(!oracleAvailable)('StreamLog and XTRIM ~ (needs redis-server)', () => {
   const connection = oracleClient();
 
-  it('start a new chunk at the same entries for byte-exact size limits', async () => {
+  it('start a new chunk (stream node) at the same entry when stream-node-max-bytes is reached exactly', async () => {
     await connection.call('CONFIG', 'SET', 'stream-node-max-entries', '0');
     const edges = [0, 127, 128, 4095, 4096, 32767, 32768, 8388607, 8388608, 2147483647, 2147483648, 2 ** 48];
     const small = fc.oneof(
@@ -234,7 +234,7 @@ describe.skipIf(!oracleAvailable)('StreamLog and XTRIM ~ (needs redis-server)', 
     { maxPerChunk: 100, maxChunkBytes: 4096 },
     { maxPerChunk: 7, maxChunkBytes: 0 },
     { maxPerChunk: 0, maxChunkBytes: 700 },
-  ])('remove the same number of entries with %j', async (limits) => {
+  ])('remove the same number of entries with the stream node limits %j', async (limits) => {
     await connection.call('CONFIG', 'SET', 'stream-node-max-entries', `${limits.maxPerChunk}`);
     await connection.call('CONFIG', 'SET', 'stream-node-max-bytes', `${limits.maxChunkBytes}`);
     await fc.assert(

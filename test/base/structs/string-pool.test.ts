@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { StringPool } from '../../../src/base/structs/string-pool.ts';
 
-it('share() returns an equal string, whatever the pool already contains', () => {
+it('StringPool.share() returns a string equal to its argument, whatever the pool already contains', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary-ascii', maxLength: 40 })), (values) => {
       const pool = new StringPool();
@@ -12,7 +12,7 @@ it('share() returns an equal string, whatever the pool already contains', () => 
   );
 });
 
-it('share() accepts empty and long strings, and names such as __proto__', () => {
+it('StringPool.share() returns empty strings, long strings and names such as __proto__ unchanged', () => {
   const pool = new StringPool();
   for (const name of ['', '__proto__', 'constructor', 'x'.repeat(5000), '\xff\0'])
     expect(pool.share(bytes(name))).toBe(name);

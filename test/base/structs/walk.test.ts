@@ -28,7 +28,7 @@ function interleave(walk: GradualWalk, changes: readonly Change[], apply: (chang
   while (walk.step(() => false));
 }
 
-describe('an incremental walk during concurrent changes', () => {
+describe('iterating over a collection in several steps, while it is modified between the steps', () => {
   it('visits each initial entry of a Dict exactly once', () => {
     fc.assert(
       fc.property(run, ({ size, changes }) => {

@@ -178,7 +178,7 @@ it('writes a .js file as ESM or CommonJS, according to package.json', async () =
   expect(readOutput('src/scripts.js')).toContain('  requiredArgs: 0,');
 });
 
-it('treats a file name ending in -N.lua as a key count only if the script mentions KEYS[N]', async () => {
+it('treats the N in a file name ending in -N.lua as the number of keys only if the script mentions KEYS[N]', async () => {
   await write({
     'lua/sha-256.lua': 'return KEYS[1]',
     'lua/visit-2.lua': '-- KEYS[2] another one\nreturn KEYS[1]',
@@ -348,7 +348,7 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     ['--out', 'x.ts'],
     'lua/a.lua is not valid UTF-8: convert the file to UTF-8',
   ],
-])('refuses %s', async (_title, files, words, message) => {
+])('tidelock bundle exits with code 1 and an error message for %s', async (_title, files, words, message) => {
   await write(files);
   const { code, stderr } = await run('lua', ...words);
   expect(code).toBe(1);
@@ -366,13 +366,16 @@ it.each([
     `{ const lua = "return redis.call('TIME')"; }\n{ const lua = "return redis.call('PING')"; }`,
     'a.ts:1 and a.ts:2: two scripts are called lua',
   ],
-])('refuses %s, with file and line', async (_title, source, message) => {
-  await write({ 'a.ts': source });
-  expect(await run('a.ts', '--out', 'out.ts')).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining(message),
-  });
-});
+])(
+  'tidelock bundle exits with code 1 and reports the file and line for %s',
+  async (_title, source, message) => {
+    await write({ 'a.ts': source });
+    expect(await run('a.ts', '--out', 'out.ts')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(message),
+    });
+  },
+);
 
 it('exports a script from an UPPER_SNAKE_CASE constant under a camelCase name', async () => {
   await write({ 'a.ts': `const DROP_LOCK_IF_OWNED = "return redis.call('DEL', KEYS[1])";` });

@@ -66,13 +66,16 @@ it.each([
     ['lua/run.lua'],
     'lua/run.lua is a script, not a command: pass a command that runs it, such as npm test',
   ],
-])('refuses %s before it runs anything', async (_title, words, reason) => {
-  expect(await tidelock.run(['coverage', ...words])).toEqual({
-    code: 1,
-    stdout: '',
-    stderr: expect.stringContaining(reason),
-  });
-});
+])(
+  'tidelock coverage exits with code 1 before running anything if it is given %s',
+  async (_title, words, reason) => {
+    expect(await tidelock.run(['coverage', ...words])).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining(reason),
+    });
+  },
+);
 
 it("exits with the command's code, and warns if no script ran", async () => {
   const cover = (...command: readonly string[]) => tidelock.run(['coverage', ...command], '', {}, directory);

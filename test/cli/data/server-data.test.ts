@@ -31,9 +31,12 @@ it.each([
   ['without the password', () => `redis://127.0.0.1:${port}`, /NOAUTH Authentication required/],
   ['with a wrong password', () => `redis://:wrong@127.0.0.1:${port}`, /WRONGPASS/],
   ['over TLS', () => `rediss://127.0.0.1:${port}`, /over TLS or a Unix socket: save it with redis-cli --rdb/],
-])('--data with a server URL fails %s', async (_title, url, message) => {
-  await expect(copyOf(url())).rejects.toThrow(message);
-});
+])(
+  "copying a server's data with --data <url> fails with a clear error when connecting %s",
+  async (_title, url, message) => {
+    await expect(copyOf(url())).rejects.toThrow(message);
+  },
+);
 
 describe.skipIf(!oracleAvailable)('from redis-server (needs redis-server)', () => {
   it('copies its data', async () => {

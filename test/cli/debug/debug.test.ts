@@ -10,6 +10,9 @@ it.each([
   ],
   ['a script on standard input', ['-'], {}, 'cannot read the script from standard input'],
   ['a command together with --dap', ['npm', 'test'], { dap: true }, '--dap does not take a command'],
-] as const)('tidelock debug rejects %s', async (_, words, options, message) => {
-  await expect(debug(words, options)).rejects.toThrow(message);
-});
+] as const)(
+  'tidelock debug fails with an explanatory error when given %s',
+  async (_, words, options, message) => {
+    await expect(debug(words, options)).rejects.toThrow(message);
+  },
+);

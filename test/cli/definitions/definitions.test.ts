@@ -12,27 +12,30 @@ const files = definitions();
 const lua = Object.entries(files).filter(([name]) => name.endsWith('.lua'));
 const sandboxes = makeSandboxes();
 
-it.each(lua)('%s compiles', (_name, text) => {
+it.each(lua)('the generated editor type definitions in %s are valid Lua', (_name, text) => {
   sandboxes.vm.read(fromText(text), '@definitions');
 });
 
-it.each(['redis', 'cjson', 'cmsgpack', 'struct', 'bit'])('all members of %s are defined', (library) => {
-  const { table } = memberOf(sandboxes.script, library, '') ?? {};
-  const members = table?.kind === 'library' ? namesIn(table.members) : [];
-  const all = lua.map(([, text]) => text).join('\n');
-  const [, own = ''] = new RegExp(`---@class ${library}\\n([\\s\\S]*?)\\n${library} = {}`).exec(all) ?? [];
-  const isDefined = (name: string): boolean =>
-    name.startsWith('_') || all.includes(`function ${library}.${name}(`) || own.includes(`@field ${name} `);
-  expect(members.length).toBeGreaterThan(0);
-  expect(members.filter((name) => !isDefined(name))).toEqual([]);
-});
+it.each(['redis', 'cjson', 'cmsgpack', 'struct', 'bit'])(
+  'the editor type definitions declare every member of the Lua library %s',
+  (library) => {
+    const { table } = memberOf(sandboxes.script, library, '') ?? {};
+    const members = table?.kind === 'library' ? namesIn(table.members) : [];
+    const all = lua.map(([, text]) => text).join('\n');
+    const [, own = ''] = new RegExp(`---@class ${library}\\n([\\s\\S]*?)\\n${library} = {}`).exec(all) ?? [];
+    const isDefined = (name: string): boolean =>
+      name.startsWith('_') || all.includes(`function ${library}.${name}(`) || own.includes(`@field ${name} `);
+    expect(members.length).toBeGreaterThan(0);
+    expect(members.filter((name) => !isDefined(name))).toEqual([]);
+  },
+);
 
 it.each([
   "fun(command: 'GET'|'get', key: string|number): string|false",
   "fun(command: 'LRANGE'|'lrange', key: string|number, start: string|number, stop: string|number): string[]",
   "fun(command: 'SCAN'|'scan', cursor: string|number, ...: string|number): [string, string[]]",
   "fun(command: 'INCR'|'incr', key: string|number): number|{ err: string }",
-])('redis.call or redis.pcall has the overload %s', (signature) => {
+])('the editor type definitions give redis.call or redis.pcall the overload %s', (signature) => {
   expect(files['library/command.lua']).toContain(`---@overload ${signature}\n`);
 });
 

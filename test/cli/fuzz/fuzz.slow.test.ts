@@ -24,7 +24,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 const evaluating = (...words: readonly string[]) => ['--', process.execPath, tidelock.path, 'eval', ...words];
 const fuzz = (...words: readonly string[]) => tidelock.run(['fuzz', ...words], '', {}, cwd);
 
-it("reports an error in the included file, and opens it in the debugger with the call's data", async () => {
+it('reports a runtime error at its line in an included Lua file, and --debug replays that call in the debugger', async () => {
   const ended = await fuzz(...evaluating('--before', 'SET price 5', 'lua/sell.lua', 'sold', 'price'));
   expect(ended.code).toBe(1);
   expect(
@@ -38,7 +38,7 @@ it("reports an error in the included file, and opens it in the debugger with the
   expect(debugged.stdout).toMatch(/When "price" is missing.*\n.*attempt to perform arithmetic/s);
 });
 
-it('only fails on a warning with --strict, and keeps the output of the command out of the JSON', async () => {
+it("exits with code 1 for a warning only with --strict, and keeps the command's own output out of the JSON report", async () => {
   const command = evaluating('lua/add.lua', 'count', ',', '1');
   expect((await fuzz(...command)).code).toBe(0);
   const { code, stdout } = await fuzz('--strict', '--format', 'json', ...command);

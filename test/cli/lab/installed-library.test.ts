@@ -21,14 +21,14 @@ describe('finding an installed lock library', () => {
     expect(openLibrary('redlock@5', directory).name).toBe('redlock@5');
   });
 
-  it('reports it as not installed if another major version is', () => {
+  it('reports redlock@5 as not installed if only redlock 4 is installed', () => {
     install('redlock', '4.2.0');
     expect(() => openLibrary('redlock@5', directory)).toThrow(
       'redlock@5 is not installed: npm install --save-dev redlock@5.0.0-beta.2',
     );
   });
 
-  it('always finds tidelock itself', () => {
+  it("finds tidelock's own locks even if tidelock isn't installed in the directory", () => {
     expect(openLibrary('tidelock', directory).name).toBe('tidelock');
   });
 });

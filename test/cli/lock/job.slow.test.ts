@@ -88,7 +88,7 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
     expect(await running.ended()).toMatchObject({ code: 70, stderr: expect.stringContaining('watchdog') });
   });
 
-  it('keeps the lock for background processes, but not for daemons', async () => {
+  it("holds the lock until the command's background processes exit, but doesn't wait for a daemon (setsid)", async () => {
     const script = 'setsid sleep 50 <&- >&- 2>&- & echo pid $!.; exec 3<&0; env -i cat <&3 & exit 3';
     const running = startLock('background', script);
     const daemon = await pidOf(running);

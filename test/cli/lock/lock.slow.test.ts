@@ -23,7 +23,7 @@ const node = (code: string) => ['--', process.execPath, '-e', code];
 const lock = (...words: string[]) => ['lock', 'job', '--url', url, ...words];
 const FOREVER = 'console.log("started"); setInterval(() => {}, 1000)';
 
-it('names the holder that it waits for, passes on the fencing token and exit code, and releases the lock', async () => {
+it('tidelock lock prints who holds the lock, gives the command its fencing token, returns its exit code, and unlocks', async () => {
   const held = await locks.acquire('job', { ttlMs: 60_000, label: 'web-7' });
   const stderr = expect.stringContaining('held by web-7');
   expect(await cli.run(lock('--no-wait', ...node('console.log(1)')))).toEqual({

@@ -74,7 +74,7 @@ describe("the playground's HTTP server", () => {
     ['a percent-encoded path traversal', { path: '..%2f..%2fpackage.json' }, 404, /File not found/],
     ['the name of an Object.prototype property', { path: 'constructor' }, 404, /File not found/],
     ['a POST request', { method: 'POST' }, 405, /Only GET and HEAD are allowed/],
-  ] as const)('refuses %s', async (_title, given, status, text) => {
+  ] as const)('responds with an HTTP 4xx error to %s', async (_title, given, status, text) => {
     const { path = '', ...others } = given as Partial<RequestOptions>;
     const { pathname } = new URL(server.url);
     const answer = await ask({ ...others, path: path.startsWith('/') ? path : pathname + path });

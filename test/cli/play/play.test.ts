@@ -90,7 +90,7 @@ describe('tidelock play', () => {
     ['a directory followed by keys', ['.', 'key'], {}, /is a directory: to pass keys and arguments/],
     ['a missing script', ['none.lua'], {}, /no such file/],
     ['a command together with --data', ['npm', 'test'], { data: 'dump.rdb' }, /has its own data/],
-  ])('rejects %s', async (_title, words, options, message) => {
+  ])('fails with an explanatory error when given %s', async (_title, words, options, message) => {
     await expect(createRequestHandler(words, options)).rejects.toThrow(message);
   });
 });

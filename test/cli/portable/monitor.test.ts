@@ -54,7 +54,7 @@ it('records the scripts that run while it monitors, with the commands that they 
 });
 
 const servers: readonly ServerName[] = ['redis-server', 'redis-server-8', 'valkey-server'];
-describe.each(servers)('%s', (server) => {
+describe.each(servers)('monitoring a real %s', (server) => {
   it.skipIf(!isInstalled(server))(
     `records the scripts that run while it monitors (needs ${server})`,
     async () => {

@@ -97,7 +97,7 @@ it.each([
     'cannot write /no/such/folder/report: no such file or directory',
   ],
   [['no-such-command'], 'cannot run no-such-command'],
-])('refuses %j', async (words, reason) => {
+])('tidelock portable exits with code 1 and an error message for the arguments %j', async (words, reason) => {
   expect(await tidelock.run(['portable', ...words], '', {}, directory)).toEqual({
     code: 1,
     stdout: '',
@@ -105,7 +105,7 @@ it.each([
   });
 });
 
-it("has a row for each script in a source file, and lists those that didn't run", async () => {
+it("the report has a row for each script embedded in a source file, and lists the scripts that didn't run", async () => {
   const project = join(directory, 'several');
   mkdirSync(project);
   writeFileSync(join(directory, 'count.txt'), "return redis.call('INCR', KEYS[1])");

@@ -96,7 +96,7 @@ it('an "unknown" result is explained below the table, with the source and year o
   );
 });
 
-it('the scripts of an npm package get one table row, with the setting that makes them work', () => {
+it('the scripts of an npm package share one table row, which names the setting that makes them run on the target', () => {
   const queue = { ...LIMIT, kind: 'package' as const };
   expect(report('text', 'cluster', { 'bullmq 6.7.0': queue })).toBe(`\
 script        cluster

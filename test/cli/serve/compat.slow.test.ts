@@ -28,7 +28,7 @@ beforeAll(async () => {
   tidelock = await buildCommandLine();
 });
 
-describe.each(sampleCases(COMPAT_SERVERS, 2))('a server like %s', (compat) => {
+describe.each(sampleCases(COMPAT_SERVERS, 2))('tidelock serve --compat %s', (compat) => {
   let port = 0;
   let end: () => unknown;
   beforeAll(async () => {

@@ -30,8 +30,11 @@ it.each([
   [['--http-token', TOKEN], '--http-token requires --http-port'],
   [['--http-port', '0', `--http-tokens=${TOKEN}`], 'http-tokens'],
   [['--http-port', '0', '--requirepass', 'password'], 'needs a token'],
-])('rejects %j', async (words, message) => {
-  const { code, stderr } = await (await buildCommandLine()).run(['serve', '-p', '0', ...words]);
-  expect([code, stderr]).toEqual([1, expect.stringContaining(message)]);
-  expect(stderr).not.toContain(TOKEN);
-});
+])(
+  'tidelock serve exits with code 1 for the HTTP options %j, without printing the token',
+  async (words, message) => {
+    const { code, stderr } = await (await buildCommandLine()).run(['serve', '-p', '0', ...words]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining(message)]);
+    expect(stderr).not.toContain(TOKEN);
+  },
+);

@@ -32,7 +32,7 @@ describe('SIGTERM', () => {
     ['save', [''], true],
     ['nosave now', ['3600', '1'], false],
   ])(
-    'with shutdown-on-sigterm %s and save points %j, exits (data saved: %j)',
+    'with shutdown-on-sigterm %s and save points %j, stops the server with exit code 0 (data saved: %j)',
     async (options, save, isSaved) => {
       const dir = mkdtempSync(join(home, 'data-'));
       const flags = ['--dir', dir, '--save', ...save, '--shutdown-on-sigterm', ...options.split(' ')];

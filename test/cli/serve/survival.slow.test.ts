@@ -35,7 +35,7 @@ async function start(nodeArgs: readonly string[], before = ':') {
   return { client: await RawConnection.connect(port, 60_000), port, log, stop };
 }
 
-it('lowers maxclients at the open-file limit, and still saves', async () => {
+it('lowers maxclients to fit the open-file limit, and SAVE still succeeds when all connections are in use', async () => {
   const { client, port, log, stop } = await start([cli], 'ulimit -n 128');
   expect(log).toMatch(/# maxclients has been reduced from 10000 to 80\b/);
   const others = [];

@@ -7,7 +7,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it('warmUp runs a few scripts in the background, one per event loop turn', () => {
+it('warmUp runs a few sample Lua scripts in the background, one per timer tick, instead of blocking its caller', () => {
   vi.useFakeTimers();
   const run = vi.spyOn(Engine.prototype, 'eval');
   warmUp();

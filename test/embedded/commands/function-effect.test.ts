@@ -61,7 +61,7 @@ describe.skipIf(!oracleAvailable)(
     });
     afterAll(() => oracle?.stop());
 
-    it.each(ROWS)('%s', async (_title, ...requests) => {
+    it.each(ROWS)('propagates the same writes to replicas for: %s', async (_title, ...requests) => {
       const moves = ['FUNCTION FLUSH', ...requests].map((request) => ['a', request] as const);
       await expectSameEffects(oracle, moves);
     });

@@ -191,14 +191,14 @@ describe.skipIf(!oracleAvailable)(
 
     for (const [title, moves] of Object.entries(SCENARIOS)) {
       it(title, () => sideBySide(oracle, moves));
-      it(`${title}: keyspace events`, () =>
+      it(`${title}: both servers publish the same keyspace events`, () =>
         sideBySide(oracle, [
           ['listener', 'CONFIG SET notify-keyspace-events KEgln'],
           ['listener', 'PSUBSCRIBE __key*__:*'],
           ...moves,
           ['w', 'CONFIG SET notify-keyspace-events '],
         ]));
-      it(`${title}: propagated commands`, () => expectSameEffects(oracle, moves));
+      it(`${title}: both servers propagate the same commands`, () => expectSameEffects(oracle, moves));
     }
 
     it.each([2, 3])('a timeout returns the same reply (RESP%i)', async (resp) => {

@@ -59,7 +59,7 @@ const { Engine, lintScript, renderReplyTypes, renderCommandsPage } = (await impo
   typeof import('../../../docs/generator/reply-types.ts') &
   typeof import('../../../docs/generator/commands-page.ts');
 
-it('an engine runs a newly defined command alongside the built-in ones', () => {
+it('a command added to the source with only its metadata and a handler runs in engine.call and in scripts', () => {
   const engine = new Engine();
   engine.call('SET', 'k', 'tidelock');
   expect([engine.call('vowels', 'k'), engine.call('GET', 'k')]).toEqual([3, 'tidelock']);

@@ -30,7 +30,7 @@ describe.skipIf(!oracleAvailable)('propagates the same commands as redis-server 
       'sort',
       `RPUSH l 3 1 2 | SORT l | SORT l STORE d | SORT l BY w_* GET # STORE d | SORT missing STORE d | SORT missing STORE d`,
     ],
-  ])('%s', async (_, requests) => {
+  ])('for a sequence of %s commands', async (_, requests) => {
     await expectSameEffects(
       oracle,
       splitRequests(requests).map((request) => ['a', request.trim()] as const),

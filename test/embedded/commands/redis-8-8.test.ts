@@ -27,7 +27,7 @@ it('INCREX enforces a rate limit, which resets when the window expires', async (
   expect(hit()).toEqual([1, 1]);
 });
 
-it('XADD forgets an idempotent ID after IDMP-DURATION', async () => {
+it("XADD IDMP returns the existing entry's ID for a duplicate, until IDMP-DURATION has passed", async () => {
   const { world, call } = start();
   const first = call('XADD s IDMP p a * f 1');
   await world.advance(99_000);
@@ -51,19 +51,22 @@ it('a blocked XREADGROUP CLAIM wakes up when an entry has been idle for long eno
 it.each([
   ['allkeys-lrm', 'read'],
   ['allkeys-lru', 'written'],
-])('of one recently read and one recently written key, %s evicts the %s one', async (policy, evicted) => {
-  const { world, engine, call } = start();
-  call(`CONFIG SET maxmemory-policy ${policy} maxmemory-samples 64`);
-  for (const key of ['read', 'written']) {
-    engine.call('SET', key, 'x'.repeat(1_000_000));
-    await world.advance(5000);
-  }
-  call('GET read');
-  const used = Number(/used_memory:(\d+)/.exec(String(call('INFO memory')))?.[1]);
-  call(`CONFIG SET maxmemory ${used - 300_000}`);
-  call('PING');
-  expect([call('DBSIZE'), call(`EXISTS ${evicted}`)]).toEqual([1, 0]);
-});
+])(
+  'given one recently read and one recently written key, the policy %s evicts the %s one',
+  async (policy, evicted) => {
+    const { world, engine, call } = start();
+    call(`CONFIG SET maxmemory-policy ${policy} maxmemory-samples 64`);
+    for (const key of ['read', 'written']) {
+      engine.call('SET', key, 'x'.repeat(1_000_000));
+      await world.advance(5000);
+    }
+    call('GET read');
+    const used = Number(/used_memory:(\d+)/.exec(String(call('INFO memory')))?.[1]);
+    call(`CONFIG SET maxmemory ${used - 300_000}`);
+    call('PING');
+    expect([call('DBSIZE'), call(`EXISTS ${evicted}`)]).toEqual([1, 0]);
+  },
+);
 
 it.each([
   ['redis-7.0', ['ann']],

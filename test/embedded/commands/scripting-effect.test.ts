@@ -44,7 +44,7 @@ describe.skipIf(!oracleAvailable)(
     });
     afterAll(() => oracle?.stop());
 
-    it.each(ROWS)('%s', async (_title, ...requests) => {
+    it.each(ROWS)('propagates the same writes to replicas for: %s', async (_title, ...requests) => {
       await expectSameEffects(
         oracle,
         requests.map((request) => ['a', request] as const),

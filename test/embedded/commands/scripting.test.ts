@@ -114,18 +114,21 @@ describe.skipIf(!oracleAvailable)('scripts, compared with redis-server (needs re
   });
   afterAll(() => oracle?.stop());
 
-  it.each(STATS_REQUESTS)('%s %s updates the error statistics in the same way', async (...request) => {
-    const ours = new OurConnection(new Engine());
-    const theirs = await RawConnection.connect(oracle.port);
-    await theirs.call('FLUSHALL');
-    for (const argv of [['RPUSH', 'l', 'a'], ['CONFIG', 'RESETSTAT'], request]) {
-      ours.call(argv);
-      await theirs.call(...argv);
-    }
-    const expected = statsOf(await theirs.call('INFO', 'everything'));
-    theirs.close();
-    expect(statsOf(ours.call(['INFO', 'everything']))).toEqual(expected);
-  });
+  it.each(STATS_REQUESTS)(
+    'the request %s %s changes the INFO error statistics in the same way on both servers',
+    async (...request) => {
+      const ours = new OurConnection(new Engine());
+      const theirs = await RawConnection.connect(oracle.port);
+      await theirs.call('FLUSHALL');
+      for (const argv of [['RPUSH', 'l', 'a'], ['CONFIG', 'RESETSTAT'], request]) {
+        ours.call(argv);
+        await theirs.call(...argv);
+      }
+      const expected = statsOf(await theirs.call('INFO', 'everything'));
+      theirs.close();
+      expect(statsOf(ours.call(['INFO', 'everything']))).toEqual(expected);
+    },
+  );
 
   it('publish the same keyspace events', async () => {
     const moves: ConnectionRequest[] = [

@@ -4,7 +4,7 @@ import { MapReply } from '../../../src/base/reply.ts';
 import { builtInModules } from '../../../src/embedded/compat/built-in-module.ts';
 import { behaviourOf, REDIS_7_0 } from '../../../src/embedded/compat/compat.ts';
 
-it('lists the built-in modules of the emulated server version', () => {
+it('builtInModules lists no module when emulating Redis 7.0, and vectorset when emulating Redis 8.0', () => {
   expect(builtInModules(REDIS_7_0)).toEqual([]);
   const fields = ['name', 'vectorset', 'ver', 1, 'path', '', 'args', []];
   const expected = new MapReply(fields.map((each) => (typeof each === 'string' ? bytes(each) : each)));

@@ -14,6 +14,9 @@ it.each([
   [[8, 2], true],
   [[8, 4], false],
   [[8, 10], false],
-] as const)('checks whether Redis %j is in the range 8.0..<8.4', (version, isInRange) => {
-  expect(isSince({ product: 'redis', version }, ['8.0..<8.4', '8.0'])).toBe(isInRange);
-});
+] as const)(
+  'isSince tells whether the Redis version %j is in the range from 8.0 up to, but excluding, 8.4',
+  (version, isInRange) => {
+    expect(isSince({ product: 'redis', version }, ['8.0..<8.4', '8.0'])).toBe(isInRange);
+  },
+);

@@ -39,7 +39,7 @@ describe('server releases', () => {
     ['9.1.2', 'valkey', [NEVER, '9.1'], true],
     ['9.0.3', 'valkey', [NEVER, '9.1'], false],
   ])(
-    'compares minor versions numerically: version %s of %s against %j',
+    'isSince compares version %s of %s numerically, not as text, with the minimum Redis and Valkey versions %j',
     (version, product, since, expected) => {
       expect(isSince(releaseOf({ product, version: bytes(version) }), since)).toBe(expected);
     },

@@ -89,7 +89,7 @@ describe.skipIf(!oracleAvailable)('out of memory, compared with redis-server (ne
   const CASES = ROWS.flatMap(([title, steps]) =>
     (['maxmemory', 'the heap'] as const).map((limit) => [title, limit, steps] as const),
   );
-  it.each(CASES)('%s (%s)', async (_title, limit, steps) => {
+  it.each(CASES)('%s (limited by %s)', async (_title, limit, steps) => {
     const [theirs, control] = [
       await RawConnection.connect(oracle.port),
       await RawConnection.connect(oracle.port),
@@ -113,7 +113,7 @@ describe.skipIf(!oracleAvailable)('out of memory, compared with redis-server (ne
 });
 
 describe('free memory of the process', () => {
-  it('is sampled occasionally, and on every request while memory is exhausted', () => {
+  it('is measured only occasionally while there is enough, and on every request once it is exhausted', () => {
     let left = 100e6;
     let looks = 0;
     const heapBytes = (): number => {

@@ -93,17 +93,20 @@ describe.each(SERVERS)('an engine with the compat option behaves like %s (needs 
   });
   afterAll(() => oracle?.stop());
 
-  it.skipIf(!isInstalled(server)).each(rows)('%s', async (_title, ...requests) => {
-    const { port, version } = oracle as Oracle;
-    const ours = new OurConnection(new Engine({ compat: compatOf(compats, version) }));
-    const theirs = await RawConnection.connect(port);
-    await theirs.call('FLUSHALL');
-    for (const request of requests) {
-      const argv = typeof request === 'string' ? request.split(' ') : request.argv.map(String);
-      expect(await ours.callToEnd(argv), argv.join(' ')).toBe(await theirs.call(...argv));
-    }
-    theirs.close();
-  });
+  it.skipIf(!isInstalled(server)).each(rows)(
+    'returns the same replies for: %s',
+    async (_title, ...requests) => {
+      const { port, version } = oracle as Oracle;
+      const ours = new OurConnection(new Engine({ compat: compatOf(compats, version) }));
+      const theirs = await RawConnection.connect(port);
+      await theirs.call('FLUSHALL');
+      for (const request of requests) {
+        const argv = typeof request === 'string' ? request.split(' ') : request.argv.map(String);
+        expect(await ours.callToEnd(argv), argv.join(' ')).toBe(await theirs.call(...argv));
+      }
+      theirs.close();
+    },
+  );
 
   it.skipIf(!isInstalled(server))('COMMAND INFO matches for every command', async () => {
     const { port, version } = oracle as Oracle;

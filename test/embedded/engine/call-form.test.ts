@@ -58,15 +58,18 @@ describe('engine.eval', () => {
     ],
     [[['k'], [['a']]], /^TypeError: command arguments must be/],
     [[1, 'k', undefined], /^TypeError: command arguments must be/],
-  ] as const)('accepts the arguments %j or throws a helpful error', async (given, expected) => {
-    const sync = [resultOrError('eval', SHOW, ...given), resultOrError('evalsha', 'SHA1', ...given)];
-    const late = await Promise.resolve(resultOrError('evalAsync', SHOW, ...given)).catch(
-      (error: Error) => `${error.name}: ${error.message}`,
-    );
-    for (const got of [...sync, late])
-      if (expected instanceof RegExp) expect(got).toMatch(expected);
-      else expect(got).toEqual(expected);
-  });
+  ] as const)(
+    'given the arguments %j after the script, either runs it or throws a TypeError that explains the mistake',
+    async (given, expected) => {
+      const sync = [resultOrError('eval', SHOW, ...given), resultOrError('evalsha', 'SHA1', ...given)];
+      const late = await Promise.resolve(resultOrError('evalAsync', SHOW, ...given)).catch(
+        (error: Error) => `${error.name}: ${error.message}`,
+      );
+      for (const got of [...sync, late])
+        if (expected instanceof RegExp) expect(got).toMatch(expected);
+        else expect(got).toEqual(expected);
+    },
+  );
 
   it('throws an error that points to evalAsync when given a signal', () => {
     const { signal } = new AbortController();

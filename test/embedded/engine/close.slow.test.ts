@@ -106,7 +106,7 @@ it.each([
     'after a close that failed',
     "await engine.listen({ port: 0 }); engine.ioredis(); await engine.close().catch(() => console.error('rejected'));",
   ],
-])('a process that exits %s reports its unsaved changes', async (how, ending) => {
+])("a process that exits %s prints an error about the changes that it couldn't save", async (how, ending) => {
   const source = `
     import { mkdirSync } from 'node:fs';
     import { Engine } from 'tidelock';

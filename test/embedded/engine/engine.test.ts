@@ -161,7 +161,7 @@ describe('the manual clock', () => {
     expect(draw(7)).not.toEqual(draw(8));
   });
 
-  it('cannot advance a real clock, and can be shared through the world option', () => {
+  it('advance() throws on an engine with a real clock, and two engines can share a manual clock (world option)', () => {
     expect(() => new Engine().clock.advance(1)).toThrow("{ clock: 'manual' }");
     const world = new ManualWorld({ startMs: 1_000 });
     const [one, two] = [new Engine({ world }), new Engine({ world })];

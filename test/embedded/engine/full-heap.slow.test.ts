@@ -96,7 +96,7 @@ const PROGRAMS: readonly (readonly [title: string, source: string])[] = [
 ];
 
 describe('with a full heap, the process survives, data stays intact, and writes resume after deletions', () => {
-  it.each(sampleCases(PROGRAMS, 2))('%s', async (_title, source) => {
+  it.each(sampleCases(PROGRAMS, 2))('when the heap is filled through %s', async (_title, source) => {
     const said = await runProgram(PRELUDE + source, HEAP);
     expect(said).toMatch(/^(true[ \n])+$/);
   });

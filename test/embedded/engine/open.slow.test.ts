@@ -54,7 +54,7 @@ describe('an engine with a data directory', () => {
     expect(readFileSync(join(dir, 'dump.rdb'), 'utf8')).toBe('REDIS0010 and then nonsense');
   });
 
-  it('fails to open if a file is in the way of the directory', async () => {
+  it("fails to open if the directory's path, or a parent of it, is a regular file", async () => {
     const file = join(dir, 'file');
     writeFileSync(file, 'text');
     for (const path of [file, join(file, 'folder')])

@@ -35,7 +35,7 @@ const rows: readonly [title: string, reply: Reply, plain: unknown][] = [
 ];
 
 describe('converting replies to JavaScript values', () => {
-  it.each(rows)('converts %s', (_title, reply, plain) => {
+  it.each(rows)('converts %s to its plain JavaScript value', (_title, reply, plain) => {
     expect(toPlainText(reply)).toEqual(plain);
   });
 
@@ -58,7 +58,7 @@ describe('converting request arguments to bytes', () => {
     [2n ** 63n, '9223372036854775808'],
     [Buffer.from([0, 255]), '\x00\xff'],
     [new Uint8Array([1, 2]), '\x01\x02'],
-  ])('accepts %s', (word, expected) => {
+  ])('encodes the argument %s as the expected bytes', (word, expected) => {
     expect(encodeArgument(word)).toBe(expected);
   });
 

@@ -37,7 +37,7 @@ describe('a script with limits', () => {
     expect(engine.call('GET', 'k')).toBe('v');
   });
 
-  it('counts steps deterministically, and the limits apply to one call only', () => {
+  it("is stopped after an exact number of steps by maxSteps, which doesn't carry over to later calls", () => {
     const engine = new Engine();
     const fits = (steps: number): boolean => {
       try {

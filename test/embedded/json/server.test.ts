@@ -101,7 +101,7 @@ it('JSON writes are replicated', async () => {
   expect(replica.call('JSON.GET', 'k')).toBe('{"z":9223372036854775807}');
 });
 
-it('checks the slots of all keys in a cluster', () => {
+it('JSON.MSET and JSON.MGET reply CROSSSLOT on a cluster if their keys are in different hash slots', () => {
   const engine = new Engine({ clock: 'manual' });
   startSingleNodeCluster(engine.core, { port: 7000, saved: undefined, save: () => {} });
   const ours = new OurConnection(engine);

@@ -225,7 +225,7 @@ describe('Database', () => {
     );
   });
 
-  it('calls back into the engine for every added key and every expired key', () => {
+  it('notifies the engine whenever a key is created or expires', () => {
     const { db, host } = new DatabaseAndModel();
     const [a, b] = [bytes('a'), bytes('b')];
     db.put(a, 1);

@@ -55,29 +55,32 @@ const pipeline = fc.oneof(
   ),
 );
 
-describe.skipIf(!oracleAvailable)('pipelines with prefetching on large data (needs redis-server)', () => {
-  const engine = new Engine();
-  let oracle: Oracle;
-  let clients: readonly RawConnection[] = [];
-  beforeAll(async () => {
-    oracle = await requireOracle();
-    const { port } = await engine.listen();
-    clients = await Promise.all([port, oracle.port].map((target) => RawConnection.connect(target)));
-    for (const client of clients) await client.pipeline(FILL);
-  });
-  afterAll(async () => {
-    for (const client of clients) client.close();
-    await engine.close();
-    await oracle.stop();
-  });
+describe.skipIf(!oracleAvailable)(
+  'pipelines on a dataset that is large enough for key lookups to be prefetched (needs redis-server)',
+  () => {
+    const engine = new Engine();
+    let oracle: Oracle;
+    let clients: readonly RawConnection[] = [];
+    beforeAll(async () => {
+      oracle = await requireOracle();
+      const { port } = await engine.listen();
+      clients = await Promise.all([port, oracle.port].map((target) => RawConnection.connect(target)));
+      for (const client of clients) await client.pipeline(FILL);
+    });
+    afterAll(async () => {
+      for (const client of clients) client.close();
+      await engine.close();
+      await oracle.stop();
+    });
 
-  it('return the same replies as redis-server', async () => {
-    await fc.assert(
-      fc.asyncProperty(pipeline, async (requests) => {
-        const [ours, theirs] = await Promise.all(clients.map((client) => client.pipeline(requests)));
-        expect(ours).toEqual(theirs);
-      }),
-      { numRuns: 300 },
-    );
-  });
-});
+    it('return the same replies as redis-server', async () => {
+      await fc.assert(
+        fc.asyncProperty(pipeline, async (requests) => {
+          const [ours, theirs] = await Promise.all(clients.map((client) => client.pipeline(requests)));
+          expect(ours).toEqual(theirs);
+        }),
+        { numRuns: 300 },
+      );
+    });
+  },
+);

@@ -121,9 +121,12 @@ describe('the prediction of whether each Redis-compatible server accepts a scrip
     ],
     ['flushes the database', { declared: keysOf('a') }, 'FLUSHALL', ['differs', 'ok', 'fails']],
   ];
-  it.each(rows)('that %s', (_, call, request, verdicts) => {
-    expect(targets.map((target) => predict(target, call, request).verdict)).toEqual(verdicts);
-  });
+  it.each(rows)(
+    'is the expected verdict on each server for a script that %s',
+    (_, call, request, verdicts) => {
+      expect(targets.map((target) => predict(target, call, request).verdict)).toEqual(verdicts);
+    },
+  );
 
   it('is unknown on Tair, which may reject a variable in place of a literal KEYS[1]', () => {
     const tair = TARGETS.find(({ name }) => name === 'tair') as Target;
@@ -167,7 +170,7 @@ describe('the prediction of whether each Redis-compatible server accepts a scrip
       ['fails', 'ok', 'fails'],
     ],
   ];
-  it.each(rows)('%s', (_, call, verdicts) => {
+  it.each(rows)('is the expected verdict on each server for a call %s', (_, call, verdicts) => {
     expect(
       targets.map(
         (target) =>

@@ -8,7 +8,7 @@ const ROUNDS = 30;
 
 for (const server of sampleCases(['redis-server-8', 'redis-server-8.8'] as const, 1))
   it.skipIf(!isInstalled(server))(
-    `applies a real AOF and replication stream exactly, or rejects them (needs ${server}, seed ${SEED})`,
+    `applies redis-server's AOF and replication stream exactly, or rejects them (needs ${server}, seed ${SEED})`,
     async () => {
       const oracle = await requireOracle(SERVER_ARGS, { server });
       onTestFinished(() => oracle.stop());

@@ -20,7 +20,7 @@ describe('the script cache', () => {
     expect(() => engine.evalsha(sha)).toThrow('NOSCRIPT');
   });
 
-  it('after a soft flush with rest(), scripts return NOSCRIPT until their source is sent again', () => {
+  it('after the internal rest() marks all scripts as flushed, EVALSHA replies NOSCRIPT until the source is resent', () => {
     const engine = new Engine();
     const sha = String(engine.call('SCRIPT', 'LOAD', 'return 1'));
     engine.core.scripts.get()?.rest();

@@ -7,6 +7,9 @@ it.each([
   ['limit.tsx', { file: 'limit.tsx', name: undefined }],
   ['limit.lua', undefined],
   ['limit.ts:', undefined],
-])('splits %s into a source file and a script name, if it is a valid selector', (word, parts) => {
-  expect(parseScriptSelector(word)).toEqual(parts);
-});
+])(
+  "parseScriptSelector splits %s into a source file and a script name, or returns undefined if it isn't FILE[:NAME]",
+  (word, parts) => {
+    expect(parseScriptSelector(word)).toEqual(parts);
+  },
+);

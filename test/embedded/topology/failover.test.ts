@@ -67,7 +67,7 @@ describe('a cluster failover', () => {
     expect(shardsOf()).toEqual(before);
   });
 
-  it('triggered by failover() can discard the most recent writes on request', async () => {
+  it('triggered by failover() with loseLastMs discards the most recent writes', async () => {
     const cluster = await start();
     const old = cluster.masterOf('a');
     old.engine.call('SET', 'a', 'old');

@@ -206,19 +206,22 @@ describe('Sentinel clients find the current master', () => {
     ['node-redis 5.0', redis50],
     ['the newest node-redis 5', redis5],
     ['the newest node-redis 6', redis6],
-  ] as readonly (readonly [string, unknown])[])('%s', async (_version, module) => {
-    const { createSentinel } = module as typeof redis6;
-    const group = await start({ password: 'secret' });
-    const sentinel = createSentinel({ ...group.nodeRedis(), replicaPoolSize: 1 });
-    sentinel.on('error', () => {});
-    await sentinel.connect();
-    onTestFinished(() => sentinel.destroy());
-    await sentinel.set('k', 'v');
-    const old = group.master;
-    await old.kill();
-    await until('the failover', () => group.master !== old);
-    expect(await sentinel.set('k', 'w')).toBe('OK');
-    expect(group.master.engine.call('GET', 'k')).toBe('w');
-    expect(await sentinel.get('k')).toBe('w');
-  });
+  ] as readonly (readonly [string, unknown])[])(
+    '%s connects through the sentinels, and follows a failover to the new master',
+    async (_version, module) => {
+      const { createSentinel } = module as typeof redis6;
+      const group = await start({ password: 'secret' });
+      const sentinel = createSentinel({ ...group.nodeRedis(), replicaPoolSize: 1 });
+      sentinel.on('error', () => {});
+      await sentinel.connect();
+      onTestFinished(() => sentinel.destroy());
+      await sentinel.set('k', 'v');
+      const old = group.master;
+      await old.kill();
+      await until('the failover', () => group.master !== old);
+      expect(await sentinel.set('k', 'w')).toBe('OK');
+      expect(group.master.engine.call('GET', 'k')).toBe('w');
+      expect(await sentinel.get('k')).toBe('w');
+    },
+  );
 });

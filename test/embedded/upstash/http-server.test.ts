@@ -71,7 +71,7 @@ describe('commands over the REST API', () => {
   });
 
   it.each(['["NOPE"]', '["GET"]', '["WATCH","a"]'])(
-    'discards a transaction that contains %s',
+    'responds with status 400 and runs nothing if a transaction contains the command %s',
     async (bad) => {
       expect(await send('/multi-exec', `[["SET","a","1"],${bad}]`)).toMatch(/^400 \{"error":"ERR /);
       expect(engine.call('EXISTS', 'a')).toBe(0);
@@ -86,7 +86,7 @@ describe('commands over the REST API', () => {
     'script/debug/yes',
     'shutdown',
     'psync/a/0',
-  ])('does not allow %s', async (path) =>
+  ])("responds with status 400 to the command %s, which isn't allowed over REST", async (path) =>
     expect(await send(`/${path}`)).toMatch(/^400 .* is not allowed in REST/),
   );
 
@@ -132,7 +132,7 @@ describe('event streams', () => {
     ['subscribe/chat', /^data: subscribe,chat,1\n\ndata: message,chat,one\ndata: two\n\n$/],
     ['psubscribe/ch*', /^data: psubscribe,ch\*,1\n\ndata: pmessage,ch\*,chat,one\ndata: two\n\n$/],
     ['monitor', /^data: "OK"\n\ndata: [\d.]+ \[0 .*\] "PUBLISH" "chat" "one\\ntwo"\n\n$/],
-  ])('/%s sends events until the client aborts', async (path, expected) => {
+  ])('the /%s endpoint streams server-sent events until the client aborts', async (path, expected) => {
     const response = await fetch(`${url}/${path}?_token=${TOKEN}`, { method: 'POST', body: '[]' });
     expect(response.headers.get('content-type')).toBe('text/event-stream');
     engine.call('PUBLISH', 'chat', 'one\ntwo');

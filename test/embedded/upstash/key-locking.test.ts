@@ -19,7 +19,7 @@ async function overHttp(engine: Engine): Promise<Redis> {
   return new Redis({ url: (await engine.listen({ http: true })).url, token: 'any' });
 }
 
-it('allow-key-locking is accepted over HTTP, but rejected for other clients as in redis-server', async () => {
+it("Upstash's script flag allow-key-locking is accepted over HTTP, but rejected for other clients as in redis-server", async () => {
   const engine = new Engine();
   const redis = await overHttp(engine);
   const refusal = 'ERR Unexpected flag in script shebang: allow-key-locking';
@@ -40,7 +40,7 @@ it("allow-key-locking confines a script or function to its KEYS with like: 'upst
   expect(() => engine.call('FCALL', 'get', 1, 'n', 'other')).toThrow(DYNAMIC);
 });
 
-it('allow-key-locking survives snapshots and reloads', async () => {
+it('scripts and functions with the allow-key-locking flag keep it after a snapshot restore and DEBUG RELOAD', async () => {
   const engine = new Engine();
   const redis = await overHttp(engine);
   await redis.functions.load({ code: LIBRARY });

@@ -60,20 +60,23 @@ describe.each(['base64', false] as const)('@upstash/redis with responseEncoding 
     ['sliding window', Ratelimit.slidingWindow(3, '10 s')],
     ['token bucket', Ratelimit.tokenBucket(3, '10 s', 3)],
     ['cached fixed window', Ratelimit.cachedFixedWindow(3, '10 s')],
-  ])('@upstash/ratelimit admits 3 of 5 calls in a %s of 3, and 3 more later', async (_, limiter) => {
-    vi.useFakeTimers({ toFake: ['Date'], now: engine.clock.nowMs() });
-    onTestFinished(() => void vi.useRealTimers());
-    const ratelimit = new Ratelimit({ redis, limiter, analytics: true, timeout: 0 });
-    for (let round = 0; round < 2; round++) {
-      const admitted = [];
-      for (let i = 0; i < 5; i++) {
-        const { success, pending } = await ratelimit.limit('user');
-        await pending;
-        admitted.push(success);
+  ])(
+    '@upstash/ratelimit with a %s limiter and a limit of 3 admits 3 of 5 calls, and 3 more in a later window',
+    async (_, limiter) => {
+      vi.useFakeTimers({ toFake: ['Date'], now: engine.clock.nowMs() });
+      onTestFinished(() => void vi.useRealTimers());
+      const ratelimit = new Ratelimit({ redis, limiter, analytics: true, timeout: 0 });
+      for (let round = 0; round < 2; round++) {
+        const admitted = [];
+        for (let i = 0; i < 5; i++) {
+          const { success, pending } = await ratelimit.limit('user');
+          await pending;
+          admitted.push(success);
+        }
+        expect(admitted).toEqual([true, true, true, false, false]);
+        engine.clock.advance(30_000);
+        vi.setSystemTime(engine.clock.nowMs());
       }
-      expect(admitted).toEqual([true, true, true, false, false]);
-      engine.clock.advance(30_000);
-      vi.setSystemTime(engine.clock.nowMs());
-    }
-  });
+    },
+  );
 });

@@ -140,7 +140,7 @@ describe('decoding a stream', () => {
     'PING\n*1\r\n:5\r\n';
   const expected = decodeModel(stream);
 
-  test('matches the reference model', () => {
+  test('returns the same requests as a simple reference parser', () => {
     expect(expected.requests).toHaveLength(8);
     expect(decodeInPieces([stream])).toEqual(expected);
   });
@@ -164,7 +164,7 @@ describe('decoding a stream', () => {
       expect(decodeInPieces(piecesOf(stream, size), () => true)).toEqual(expected);
   });
 
-  test('matches the reference model on malformed input, however it is chunked', () => {
+  test('gives the same result as a simple reference parser on malformed input, however it is chunked', () => {
     const token = fc.constantFrom(
       ...['*1', '*2', '*10', '*x', '*-1', '*0', '$0', '$1', '$3', '$10', '$-1', '$01', '\r\n', '\r', '\n'],
       ...[
@@ -214,7 +214,7 @@ describe('a protocol error', () => {
     { of: 'an endless line', stream: 'P'.repeat(64 * KIB + 1), violation: 'too big inline request' },
     { of: 'an open quote', stream: 'ECHO "a\r\n', violation: 'unbalanced quotes in request' },
   ] as const)(
-    'for $of reports $violation, and the decoder ignores further input',
+    'caused by $of has the message $violation, and the decoder ignores further input',
     ({ stream, violation }) => {
       const decoder = decoderOf(stream);
       expect(() => decoder.next()).toThrow(new ProtocolError(violation));

@@ -187,13 +187,13 @@ describe.skipIf(!oracleAvailable)(
       });
       afterAll(() => connection.close());
 
-      test.each(PROTOCOL)('DEBUG PROTOCOL %s', async (kind, reply) => {
+      test.each(PROTOCOL)('for the reply to DEBUG PROTOCOL %s', async (kind, reply) => {
         const raw = await connection.call('DEBUG', 'PROTOCOL', kind);
         expect(encoded(reply, resp)).toBe(raw);
       });
 
       test.each([...SCORES, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY])(
-        'the score %d',
+        'for the sorted set score %d',
         async (score) => {
           await connection.call(
             'ZADD',

@@ -13,7 +13,7 @@ const WORDS = [2, 3, 4, 5].flatMap((length) =>
 );
 const table = new NameTable<number>(new Map(WORDS.map((word, i) => [word, i])));
 
-test('find() matches a name case-insensitively, and at() then matches that spelling in a Buffer', () => {
+test('NameTable.find() is case-insensitive, and at() recognises a spelling in a Buffer once find() has seen it', () => {
   for (const [i, word] of WORDS.entries()) {
     const upper = word.toUpperCase();
     for (const spelling of [word, upper]) {

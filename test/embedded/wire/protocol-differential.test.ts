@@ -188,10 +188,13 @@ describe.skipIf(!oracleAvailable)(
     });
     afterAll(() => oracle.stop());
 
-    test.each(ROWS)('%s', async (_title, input) => {
-      const expected = ours(input, false);
-      expect(expected).toEqual(await theirs(oracle.port, input, expected.isClosed));
-    });
+    test.each(ROWS)(
+      'gives the same replies, and closes the connection in the same cases, for: %s',
+      async (_title, input) => {
+        const expected = ours(input, false);
+        expect(expected).toEqual(await theirs(oracle.port, input, expected.isClosed));
+      },
+    );
   },
 );
 
@@ -204,9 +207,12 @@ describe.skipIf(!oracleAvailable)(
     });
     afterAll(() => oracle.stop());
 
-    test.each(RESTRICTED_ROWS)('%s', async (_title, input) => {
-      const expected = ours(input, true);
-      expect(expected).toEqual(await theirs(oracle.port, input, expected.isClosed));
-    });
+    test.each(RESTRICTED_ROWS)(
+      'gives the same replies, and closes the connection in the same cases, for: %s',
+      async (_title, input) => {
+        const expected = ours(input, true);
+        expect(expected).toEqual(await theirs(oracle.port, input, expected.isClosed));
+      },
+    );
   },
 );

@@ -72,7 +72,7 @@ export function lockContract(title: string, openFixture: () => Promise<ClientFix
       await waiter.close();
     });
 
-    it('supports runOnce, transfer, adopt, inspect and forceRelease', async () => {
+    it('runOnce runs a job once, and a transferred lock can be adopted, inspected and force-released', async () => {
       const others = new Redlock([await fixture.open()], { ...LONG_TIMEOUTS, label: 'other pod' });
       const outcomes = [];
       for (const each of [locks, others])

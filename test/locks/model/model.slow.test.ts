@@ -14,11 +14,14 @@ import { FAULT_KINDS, MOVES, type MoveKind } from './world/move.ts';
 
 const caches = newCaches();
 
-it.each(scenariosOf('quick'))('no property is violated: $name', async (scenario) => {
-  const { counterexample, states } = await search(scenario, { caches });
-  if (counterexample !== undefined) expect.fail((await explain(scenario, counterexample)).text);
-  expect(states).toBeGreaterThan(/^(assumption|staged)/.test(scenario.name) ? 1 : 5);
-});
+it.each(scenariosOf('quick'))(
+  "the model checker finds no violation of the lock's guarantees in the scenario $name",
+  async (scenario) => {
+    const { counterexample, states } = await search(scenario, { caches });
+    if (counterexample !== undefined) expect.fail((await explain(scenario, counterexample)).text);
+    expect(states).toBeGreaterThan(/^(assumption|staged)/.test(scenario.name) ? 1 : 5);
+  },
+);
 
 it('a batch of requests has the same effect as its requests one at a time', () => {
   const result = checkBatches(loadScripts(), { seed: Number(SEED), runner: caches.runner });
@@ -43,13 +46,16 @@ describe("the model checker's scenarios", () => {
   });
 });
 
-it.each(ASSUMPTIONS)('finds a counterexample without the assumption %s', async (assumption) => {
-  const { counterexample } = await search(scenarioWithout(assumption), { caches });
-  expect(counterexample?.property).toBe(NEEDS[assumption][0]);
-});
+it.each(ASSUMPTIONS)(
+  'the model checker finds a violated guarantee when the assumption %s is dropped',
+  async (assumption) => {
+    const { counterexample } = await search(scenarioWithout(assumption), { caches });
+    expect(counterexample?.property).toBe(NEEDS[assumption][0]);
+  },
+);
 
 it.each(AUDITED_MUTANTS)(
-  'finds a counterexample for the mutant with $name',
+  'the model checker finds a violated guarantee in a deliberately broken lock with $name',
   async ({ scenario, subject, breaks }) => {
     const { counterexample } = await search(scenario, { ...subject, caches, only: breaks });
     expect(counterexample?.property).toBe(breaks);

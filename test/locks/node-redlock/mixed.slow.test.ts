@@ -66,23 +66,26 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
   it.each([
     ['one server', single],
     ['a cluster', sharded],
-  ])("doesn't publish on the user's channels on %s", async (_, connect) => {
-    const [holder, waiter, listener] = [new Redlock([connect()]), new Redlock([connect()]), connect()];
-    const channels: string[] = [];
-    const admin = connect();
-    listener.on('pmessage', (_, channel: string) => channels.push(channel));
-    await listener.psubscribe('*');
-    for (const names of [['news'], ['a}'], ['{m}1', '{m}2']]) {
-      const first = await holder.acquire(names, 60_000);
-      const second = waiter.acquire(names, 5_000, { retryDelay: 60_000 });
-      await sleep(50);
-      await first.release();
-      await (await second).release();
-    }
-    await admin.publish('end', '');
-    await expect.poll(() => channels).toContain('end');
-    expect(channels.filter((channel) => !channel.startsWith('app:tidelock:'))).toEqual(['end']);
-  });
+  ])(
+    "doesn't publish release messages on a channel named like the resource, which the user may own, on %s",
+    async (_, connect) => {
+      const [holder, waiter, listener] = [new Redlock([connect()]), new Redlock([connect()]), connect()];
+      const channels: string[] = [];
+      const admin = connect();
+      listener.on('pmessage', (_, channel: string) => channels.push(channel));
+      await listener.psubscribe('*');
+      for (const names of [['news'], ['a}'], ['{m}1', '{m}2']]) {
+        const first = await holder.acquire(names, 60_000);
+        const second = waiter.acquire(names, 5_000, { retryDelay: 60_000 });
+        await sleep(50);
+        await first.release();
+        await (await second).release();
+      }
+      await admin.publish('end', '');
+      await expect.poll(() => channels).toContain('end');
+      expect(channels.filter((channel) => !channel.startsWith('app:tidelock:'))).toEqual(['end']);
+    },
+  );
 
   it('a failed acquire removes its keys from the servers that granted it before it throws', async () => {
     const three = [single(1), single(2), single(3)];
@@ -125,7 +128,7 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
     await expect(redlock.acquire(['a', 'b'], 1_000)).rejects.toMatchObject({ cause: { name: 'RangeError' } });
   });
 
-  it('holding a redlock 5 lock on both the old and the new key blocks both redlock 5 and tidelock', async () => {
+  it("nested redlock 5 locks on both `job` and tidelock's key `lock:{job}` block redlock 5 and tidelock callers", async () => {
     const [old, next] = [new Redlock5([sharded()], { retryCount: 0 }), new Native([sharded()])];
     await new Redlock5([sharded()]).using(['job'], 5_000, () =>
       new Redlock5([sharded()]).using(['lock:{job}'], 5_000, async () => {

@@ -64,7 +64,7 @@ describe.each([1, 3])('the drop-in replacement for the redlock package, on %i se
   });
 
   it.each(['tidelock', 'redlock'])(
-    'extends and releases a Lock that is rebuilt from a value stored by %s',
+    'extends and releases a Lock constructed from the value of a key that %s wrote, but not from a wrong value',
     async (owner) => {
       const { trueClock, pod, everywhere } = dropInFixture(count);
       const [api, worker] = [pod({ retryCount: 1, retryDelay: 20, retryJitter: 0 }), pod()];
@@ -96,7 +96,7 @@ describe('after a restart without data', () => {
     return { ...all, lock, rival };
   }
 
-  it('the holder reclaims its lock, and a call with retryCount: 0 fails at once with an outage error', async () => {
+  it("the holder's key is restored, and another acquire with retryCount: 0 fails at once because of the grace period", async () => {
     const { trueClock, node, lock, rival } = await restarted();
     const outages = vi.fn();
     rival.on('clientError', outages);
@@ -195,7 +195,7 @@ describe('using', () => {
     await expect(pod().using(['a'], 1_000, async () => everywhere('DEL', 'a'))).rejects.toThrow(NO_QUORUM);
   });
 
-  it('calls the methods that a subclass overrides', async () => {
+  it('acquires and releases through the methods that a subclass overrides', async () => {
     const release = vi.fn(async () => ({ attempts: [] }));
     class Fake extends Redlock {
       override async acquire(resources: string[]): Promise<Lock> {

@@ -36,7 +36,7 @@ describe.each([1, 3])('a release on %i servers', (count) => {
   it.each<[string, (nowMs: number) => LinkBehaviour]>([
     ['takes 5 s', () => ({ requestDelayMs: 5_000 })],
     ['is refused for a second', (nowMs) => (nowMs < 1_000 ? { fault: 'refused' } : {})],
-  ])('succeeds if it %s', async (_, passage) => {
+  ])('frees the lock without an error even if the request %s', async (_, passage) => {
     for (const how of ['using', 'release'] as const)
       expect(await released(passage, how)).toEqual({ value: 'done', isFree: true });
   });
@@ -57,7 +57,7 @@ describe.each([1, 3])('a release on %i servers', (count) => {
   });
 });
 
-it("doesn't reclaim a lock after a restart if another process has released it", async () => {
+it("doesn't write a lock's key back after a server restart if another process has released that lock", async () => {
   const { trueClock, node, pod } = dropInFixture();
   const { resources, value, expiration } = await pod().acquire(['a'], 120_000);
   await new Lock(pod(), resources, value, [], expiration).release();
@@ -112,7 +112,7 @@ describe('behind a proxy that chooses the shard by the first key', () => {
     expect(locks.map(({ resources }) => resources[0])).toEqual(names);
   });
 
-  it('probes for multiple shards only once, however many calls are concurrent', async () => {
+  it('checks only once whether the proxy has several shards, however many acquire calls are concurrent', async () => {
     const { nodes, redlock, names } = proxied(1);
     for (const name of names.slice(0, 8)) await redlock.acquire([name], 1_000);
     await Promise.all(names.slice(8).map((name) => redlock.acquire([name], 1_000)));
@@ -121,7 +121,7 @@ describe('behind a proxy that chooses the shard by the first key', () => {
     );
   });
 
-  it('works if there is only one shard, and stops probing for more after a few locks', async () => {
+  it('grants locks if the proxy has only one shard, and stops checking for more shards after a few locks', async () => {
     const { nodes, redlock, names } = proxied(1);
     for (const name of names) await redlock.using([name], 1_000, async () => {});
     expect(nodes[0]?.arrived.filter((script) => script === 'touch')).toHaveLength(9 + 32);
@@ -168,11 +168,11 @@ describe.each([1, 3])('a first attempt that %i servers grant too late for its TT
     return value instanceof Lock ? 'acquired' : String(value.cause);
   }
 
-  it('is retried once its grant has been released', async () => {
+  it('is released and then retried', async () => {
     expect(await acquireWith({ requestDelayMs: 20 })).toBe('acquired');
   });
 
-  it("isn't mistaken for another client if the release gets lost", async () => {
+  it('is reported as too late, not as held by another client, if its release request is lost', async () => {
     expect(await acquireWith({ fault: 'request-lost' })).toContain('the answers came too late for its TTL');
   });
 });

@@ -69,16 +69,19 @@ describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
   it.each([
     ['at the reconnect', undefined],
     ['in the background', withoutReconnectEvents],
-  ])('a one-hour lock is reclaimed %s, without extending its TTL', async (_, wrap) => {
-    const { trueClock, rival, lock, node } = await restarted(HOUR_MS, wrap);
-    await advanceTime(trueClock, 30_000, 500);
-    expect(await rival.tryAcquire('job')).toBeUndefined();
-    expect(node.holder('job')).toBe(`${lock.value}|${lock.token}`);
-    expect(node.engine.call('PTTL', 'lock:{job}')).toBeLessThanOrEqual(HOUR_MS - 29_500);
-    expect((await lock.release()).wasHeld).toBe(true);
-  });
+  ])(
+    'a holder writes its one-hour lock back to the server %s, without extending its TTL',
+    async (_, wrap) => {
+      const { trueClock, rival, lock, node } = await restarted(HOUR_MS, wrap);
+      await advanceTime(trueClock, 30_000, 500);
+      expect(await rival.tryAcquire('job')).toBeUndefined();
+      expect(node.holder('job')).toBe(`${lock.value}|${lock.token}`);
+      expect(node.engine.call('PTTL', 'lock:{job}')).toBeLessThanOrEqual(HOUR_MS - 29_500);
+      expect((await lock.release()).wasHeld).toBe(true);
+    },
+  );
 
-  it('a holder that misses the grace period loses its lock to a holder with a larger token', async () => {
+  it('a holder that is unreachable during the whole grace period loses its lock to a caller with a larger token', async () => {
     let isCutOff = false;
     const cutOff = (instance: Instance): Instance => ({
       name: instance.name,
@@ -133,7 +136,7 @@ it('fencing tokens grow by less than two per acquired lock on average', async ()
   expect(Math.max(...tokens) - Math.min(...tokens)).toBeLessThan(2 * 400);
 });
 
-it('a holder keeps its lock although a new client reaches the empty server first', async () => {
+it('a holder keeps its lock after an empty restart, even if a new client reaches the server before it does', async () => {
   const { trueClock, node, pod } = serviceFixture();
   const lock = await pod().acquire('job', HOUR_MS);
   await advanceTime(trueClock, 100, 50);
@@ -201,7 +204,7 @@ describe('clients with different values of maxTtlMs', () => {
 });
 
 it.each([['FLUSHALL'], ['FLUSHDB'], ['SCRIPT', 'FLUSH']])(
-  "%s doesn't start a grace period",
+  "the command %s isn't mistaken for a restart, so locks are granted without a grace period",
   async (...command) => {
     const { node, pod } = serviceFixture();
     const locks = await warmedUp(pod());
@@ -231,13 +234,16 @@ describe('with quarantineNewServers', () => {
     ['has just started', 0, options],
     ['has been unreachable for 13 s since its start', 13_000, options],
     ["is used with restart: 'nothing'", 0, { ...options, restart: 'nothing' } as const],
-  ])('an empty server that %s has a grace period from the first request', async (_, uptimeMs, given) => {
-    const { trueClock, pod } = serviceFixture();
-    trueClock.advance(uptimeMs);
-    const { value, tookMs } = await timed(trueClock, pod(given).acquire('job'), 100);
-    expect([(value as Lock).isHeld, tookMs >= GRACE_MS]).toEqual([true, true]);
-    expect((await pod(given).tryUsing('other', () => 1)).ran).toBe(true);
-  });
+  ])(
+    'an empty server that %s grants its first lock only after a full grace period',
+    async (_, uptimeMs, given) => {
+      const { trueClock, pod } = serviceFixture();
+      trueClock.advance(uptimeMs);
+      const { value, tookMs } = await timed(trueClock, pod(given).acquire('job'), 100);
+      expect([(value as Lock).isHeld, tookMs >= GRACE_MS]).toEqual([true, true]);
+      expect((await pod(given).tryUsing('other', () => 1)).ran).toBe(true);
+    },
+  );
 
   it('an empty server has its grace period even if a client without the option came first', async () => {
     const { pod } = serviceFixture();
@@ -252,7 +258,7 @@ describe('with quarantineNewServers', () => {
   });
 });
 
-it('fencing tokens stay exact in tostring and cjson until 2054', async () => {
+it("fencing tokens, which are based on the clock, lose no digits in Lua's tostring and cjson until the year 2054", async () => {
   const engine = new Engine({ clock: 'manual', startMs: Date.UTC(2054, 0) });
   const { token } = await new Redlock([engine]).acquire('job');
   const script = 'return { tostring(tonumber(ARGV[1])), cjson.encode(tonumber(ARGV[1])) }';

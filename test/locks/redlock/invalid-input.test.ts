@@ -35,9 +35,12 @@ describe('invalid input', () => {
       { signal: new AbortController() as unknown as AbortSignal },
       'signal must be an AbortSignal: pass controller.signal',
     ],
-  ])('acquire rejects %o with %o: %s', async (resources, options, message) => {
-    await expect(quorumFixture(1).client().acquire(resources, options)).rejects.toThrow(message);
-  });
+  ])(
+    'acquire rejects the resources %o with the options %o, with the error: %s',
+    async (resources, options, message) => {
+      await expect(quorumFixture(1).client().acquire(resources, options)).rejects.toThrow(message);
+    },
+  );
 
   it.each<[RedlockOptions, string]>([
     [{ ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],

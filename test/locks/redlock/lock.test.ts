@@ -57,7 +57,7 @@ describe('a held lock', () => {
   });
 
   it.each([0.95, 1.05, 1.0001])(
-    'aborts its signal on a clock with rate %d, even if a fraction of a millisecond is left',
+    "aborts its signal on time if the client's clock runs at rate %d and less than a millisecond is left on the timer",
     async (rate) => {
       const trueClock = new ManualWorld();
       const world = new DriftingWorld(trueClock, rate);

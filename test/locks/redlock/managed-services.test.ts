@@ -71,7 +71,7 @@ describe.each(TARGET_NAMES as TargetName[])('on a server like %s', (like) => {
     expect(codes).toEqual([]);
   });
 
-  it('a restart from an older snapshot is noticed, even by a new client', async () => {
+  it('a restart from an older snapshot starts a grace period, even for a client that has never used the server', async () => {
     const [before, file] = [new Engine({ like }), join(newDirectory(), 'dump.rdb')];
     const locks = replaceableServer(before, like).open();
     await locks.using('job', () => {});
@@ -119,7 +119,7 @@ it.each([
   ['allkeys-lru', '0', undefined, []],
   ['noeviction', '100mb', undefined, []],
 ])(
-  'maxmemory-policy %s with maxmemory %s (like: %s) emits the warnings %j',
+  'locking with maxmemory-policy %s and maxmemory %s (imitated server: %s) emits the warnings %j',
   async (policy, maxmemory, like, expected) => {
     const engine = new Engine({ config: { maxmemory, 'maxmemory-policy': policy }, ...(like && { like }) });
     const [codes, { open }] = [warnings(), replaceableServer(engine, policy)];
@@ -130,7 +130,7 @@ it.each([
 );
 
 describe('an Engine that is passed directly', () => {
-  it('with a manual clock is quarantined when it is opened from an older snapshot', async () => {
+  it('with a manual clock grants no lock during a grace period after it is opened from an older snapshot', async () => {
     const [dir, copy] = [newDirectory(), newDirectory()];
     const engine = await Engine.open({ dir, clock: 'manual' });
     const locks = new Redlock([engine]);

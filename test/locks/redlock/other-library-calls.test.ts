@@ -71,7 +71,7 @@ describe('an invalid nested option', () => {
 });
 
 describe('locks on engines with a manual clock', () => {
-  it('expire by that clock without any option', async () => {
+  it('expire when that clock is advanced, without any Redlock option', async () => {
     const engine = new Engine({ clock: 'manual' });
     const first = await new Redlock([engine]).acquire('job', { ttlMs: 1_000 });
     engine.clock.advance(5_000);
@@ -79,7 +79,7 @@ describe('locks on engines with a manual clock', () => {
     expect([first.isHeld, second?.isHeld]).toEqual([false, true]);
   });
 
-  it('expire by the most advanced clock', async () => {
+  it("expire by whichever engine's clock has advanced the furthest", async () => {
     const mixed = [new Engine({ clock: 'manual' }), new Engine({ clock: 'manual' }), new Engine()] as const;
     const lock = await new Redlock(mixed).acquire('job', { ttlMs: 200_000 });
     expect(lock.isHeld).toBe(true);

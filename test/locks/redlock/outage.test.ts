@@ -51,7 +51,7 @@ describe.each([1, 3])('on %i servers', (count) => {
   });
 
   it.each([20, 0])(
-    'tryAcquire on a held lock makes one call, writes nothing and reports contention (spareAfterMs %i)',
+    'tryAcquire on a held lock makes at most one call per server and writes nothing (option spareAfterMs: %i)',
     async (spareAfterMs) => {
       const { trueClock, nodes, pod } = serviceFixture(count);
       const rival = pod({ spareAfterMs });
@@ -177,14 +177,17 @@ describe('close', () => {
   it.each([
     [undefined, 10_000],
     [{ timeoutMs: 2_000 }, 2_000],
-  ])('with %o, releases the lock of a hanging callback after %i ms', async (options, ms) => {
-    const { trueClock, node, locks, result } = await running(60_000);
-    expect((await timed(trueClock, locks.close(options), 100)).tookMs).toBe(ms);
-    expect([node.holder('job'), (await timed(trueClock, result, 100)).value]).toEqual([
-      null,
-      expect.any(LockLost),
-    ]);
-  });
+  ])(
+    'with the options %o, releases the lock of a callback that never returns after %i ms',
+    async (options, ms) => {
+      const { trueClock, node, locks, result } = await running(60_000);
+      expect((await timed(trueClock, locks.close(options), 100)).tookMs).toBe(ms);
+      expect([node.holder('job'), (await timed(trueClock, result, 100)).value]).toEqual([
+        null,
+        expect.any(LockLost),
+      ]);
+    },
+  );
 
   it("called inside a callback, doesn't wait for it, and keeps its lock until it returns", async () => {
     const { node, pod } = serviceFixture();

@@ -124,7 +124,7 @@ describe('acquire', () => {
     },
   );
 
-  it('lets waiters go first when the releasing process asks again immediately', async () => {
+  it("grants the lock to another process's waiter before a process that releases it and at once asks again", async () => {
     const { nodes, trueClock, client } = quorumFixture(3);
     const far = nodes.map(({ instance }) => withDelayedMessages(instance, trueClock, () => 1));
     const [greedy, patient] = [client(), new QuorumLocks(far, { world: trueClock, spareAfterMs: 0 })];
@@ -214,7 +214,7 @@ describe('acquire', () => {
     expect(nodes.map((node) => node.holder('a'))).toEqual([null, null, null]);
   });
 
-  it('leaves no lock when its request reaches the server after its own release', async () => {
+  it('leaves no lock behind if it times out and its delayed request reaches the server after its cleanup release', async () => {
     const { nodes, trueClock, client } = quorumFixture(3);
     await (await client().acquire('begin')).release();
     for (const node of nodes)

@@ -30,7 +30,7 @@ async function begun(locks: QuorumLocks): Promise<QuorumLocks> {
 }
 
 it.each<CompatServer>(['redis-7.0', 'redis-8.0', 'valkey-9.1'])(
-  'a server like %s keeps granting locks after many other scripts, although newer servers cache only 500',
+  'an engine emulating %s keeps granting locks after 600 other scripts have overflowed its script cache',
   async (compat) => {
     const engine = new Engine({ compat });
     const redis = new Redis(engine.ioredis());
@@ -125,7 +125,7 @@ describe('an instance that restarts from an older snapshot', () => {
     ]);
   });
 
-  it("has no grace period with restart: 'disk'", async () => {
+  it("grants locks without a grace period if the option restart: 'disk' declares its data durable", async () => {
     const { nodes, client } = quorumFixture(3);
     const locks = await begun(client({ ...SHORT, restart: 'disk' }));
     snapshotOf(nodes[0])();

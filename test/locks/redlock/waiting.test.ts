@@ -139,7 +139,7 @@ describe('a waiting caller', () => {
 });
 
 describe('extending a lock right after acquiring it', () => {
-  it("succeeds while one of three instances hangs, by using the instance that wasn't asked at first", async () => {
+  it("succeeds while one of three instances hangs, by using the instance that the acquire didn't need", async () => {
     const { trueClock, nodes, client } = quorumFixture(3);
     const locks = client({ ...TTL, spareAfterMs: 20 });
     await (await locks.acquire('begin')).release();

@@ -40,7 +40,7 @@ function lineHits(statementLines: readonly number[]): Record<number, number> {
   return hits;
 }
 
-it("overrides c8's line hits, which count every line of a string as covered", () => {
+it("replaces c8's hit counts for Lua inside a JavaScript string, all of whose lines c8 counts as covered", () => {
   expect(lineHits([1, 2, 3, 4, 5, 6, 7])).toEqual({ 1: 1, 2: 1, 3: 0, 5: 1, 6: 1, 7: 0 });
 });
 

@@ -35,34 +35,37 @@ function fuzz(
 const errorsIn = (findings: readonly FuzzFinding[]) =>
   findings.filter(({ severity }) => severity === 'error');
 
-describe.each(PUBLIC_BUGS)('$report', ({ script, fix, setup, call, found }) => {
-  it(
-    found === undefined ? 'is a logic bug that no fuzzer rule detects' : 'is detected by the fuzzer',
-    async () => {
-      const findings = await fuzz(script, setup, call);
-      if (found === undefined) expect(errorsIn(findings)).toEqual([]);
-      else
-        expect(findings).toContainEqual(
-          expect.objectContaining({ rule: found[0], change: expect.stringMatching(found[1]) }),
-        );
-    },
-  );
+describe.each(PUBLIC_BUGS)(
+  'the publicly reported script bug $report',
+  ({ script, fix, setup, call, found }) => {
+    it(
+      found === undefined ? 'is a logic bug that no fuzzer rule detects' : 'is detected by the fuzzer',
+      async () => {
+        const findings = await fuzz(script, setup, call);
+        if (found === undefined) expect(errorsIn(findings)).toEqual([]);
+        else
+          expect(findings).toContainEqual(
+            expect.objectContaining({ rule: found[0], change: expect.stringMatching(found[1]) }),
+          );
+      },
+    );
 
-  it('reports no error for the fixed script', async () => {
-    expect(script).toContain(fix[0]);
-    expect(
-      errorsIn(
-        await fuzz(
-          script.replace(fix[0], () => fix[1]),
-          setup,
-          call,
+    it('reports no error for the fixed script', async () => {
+      expect(script).toContain(fix[0]);
+      expect(
+        errorsIn(
+          await fuzz(
+            script.replace(fix[0], () => fix[1]),
+            setup,
+            call,
+          ),
         ),
-      ),
-    ).toEqual([]);
-  });
-});
+      ).toEqual([]);
+    });
+  },
+);
 
-it('reports the failing line, the mutation, and the data that a failed script leaves behind', async () => {
+it('reports the failing line, the change to the data that caused it, and the writes that the script left behind', async () => {
   const source = "redis.call('INCR', KEYS[1])\nreturn redis.call('GET', KEYS[2]) + 1";
   expect(await fuzz(source, ['SET price 5'], 'sold price ,')).toEqual([
     {
@@ -106,13 +109,16 @@ it.each<[rule: string, change: RegExp, source: string, ...setup: string[]]>([
     'SET k 9007199254740993',
   ],
   ['endless-loop', /"k" is missing/, "repeat until redis.call('LPOP', 'k') == 'end'", 'RPUSH k a end'],
-])('reports %s when %s: %s', async (rule, change, source, ...setup) => {
-  expect(errorsIn(await fuzz(source, setup, ','))).toMatchObject([
-    { rule, change: expect.stringMatching(change) },
-  ]);
-});
+])(
+  "reports the rule %s when the fuzzer's change to the data matches %s, in the script: %s",
+  async (rule, change, source, ...setup) => {
+    expect(errorsIn(await fuzz(source, setup, ','))).toMatchObject([
+      { rule, change: expect.stringMatching(change) },
+    ]);
+  },
+);
 
-it('advances timestamp arguments together with the clock', async () => {
+it('when the fuzzer moves the clock forward, it also advances arguments that are timestamps', async () => {
   const source =
     "local left = (redis.call('GET', 'k') or ARGV[1] + 1) - ARGV[1] redis.call('SET', 'lease', 1, 'PX', left)";
   const nowMs = Date.now();
@@ -146,7 +152,7 @@ it.each<[title: string, source: string, ...setup: string[]]>([
     "for _, id in ipairs(redis.call('SMEMBERS', 'k')) do local _ = ({a1 = 1})[id] + 1 end",
     'SADD k a1',
   ],
-])("doesn't report %s", async (_, source, ...setup) => {
+])("the fuzzer doesn't report %s", async (_, source, ...setup) => {
   expect(await fuzz(source, setup, ',')).toEqual([]);
 });
 
@@ -160,16 +166,19 @@ it.each([
   [{ rules: { 'runtime-error': 'off' } }, 0],
   [{ folders: { 'a.lua': { rules: { 'runtime-error': 'off' } } } }, 0],
   [{ folders: { other: { rules: { 'runtime-error': 'off' } } } }, 1],
-])('applies %j from tidelock.lint.json', async (settings, count) => {
-  const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'tidelock-fuzz-test-'))];
-  onTestFinished(() => {
-    process.chdir(before);
-    rmSync(root, { recursive: true });
-  });
-  process.chdir(root);
-  writeFileSync('tidelock.lint.json', JSON.stringify(settings));
-  expect(await fuzz("return redis.call('GET', 'k') + 1", ['SET k 1'], ',')).toHaveLength(count);
-});
+])(
+  'the fuzzer turns rules off, globally or for one path, according to this tidelock.lint.json: %j',
+  async (settings, count) => {
+    const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'tidelock-fuzz-test-'))];
+    onTestFinished(() => {
+      process.chdir(before);
+      rmSync(root, { recursive: true });
+    });
+    process.chdir(root);
+    writeFileSync('tidelock.lint.json', JSON.stringify(settings));
+    expect(await fuzz("return redis.call('GET', 'k') + 1", ['SET k 1'], ',')).toHaveLength(count);
+  },
+);
 
 describe('fuzzScript', () => {
   const buy = defineScript<[stock: string, count: number], number>({

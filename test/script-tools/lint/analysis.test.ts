@@ -387,7 +387,7 @@ function diagnosticsFor(source: string): readonly string[] {
 
 describe('lintScript reports the expected diagnostics for', () => {
   it.each([...SCRIPTS, ...INFINITE_LOOPS, ...LIBRARIES, ...INVALID_LIBRARIES])(
-    '%s',
+    'the script %s',
     (source, ...diagnostics) => {
       expect(diagnosticsFor(source)).toEqual(diagnostics);
     },

@@ -168,13 +168,13 @@ it.each<[string, string, string | undefined]>([
     undefined,
   ],
   ['accepts a hard-coded key if no cluster is targeted', "return redis.call('GET', 'total')", undefined],
-])('%s', (_title, source, rule) => {
+])('the linter %s', (_title, source, rule) => {
   expect(lintScript(source).map((each) => each.rule)).toEqual(rule === undefined ? [] : [rule]);
 });
 
 it.each([
   ["redis.call('GET', 'user:' .. cjson.decode(ARGV[1]).id) return KEYS[1]", 'undeclared-key'],
   ["#!lua flags=no-cluster\nreturn redis.call('GET', KEYS[1])", 'refused-by-target'],
-])('with target cluster, reports %s', (source, rule) => {
+])("with target: 'cluster', the linter reports one portability problem in the script %s", (source, rule) => {
   expect(lintScript(source, { target: 'cluster' }).map((each) => each.rule)).toEqual([rule]);
 });

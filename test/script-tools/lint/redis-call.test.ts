@@ -68,6 +68,9 @@ it.each([
   ['VADD v VALUES 2 1 2 a 8', 1],
   ['VSIM v VALUES 2 1 2 WITHSCORES COUNT 5', 0],
   ['VSIM v ELE a COUNT x', 1],
-])('validates the arguments of the vector command %s', (request, count) => {
-  expect(check(request.split(' ')).findings).toHaveLength(count);
-});
+])(
+  'reports a diagnostic for the vector set command %s only if its arguments are invalid',
+  (request, count) => {
+    expect(check(request.split(' ')).findings).toHaveLength(count);
+  },
+);

@@ -346,7 +346,7 @@ it.each([
     'a list and its length',
     "local l = redis.call('LRANGE', KEYS[1], 0, 5)\nif l and #l > 0 then return l end",
   ],
-])('accepts a defensive check for %s', (_title, source) => {
+])('reports nothing for a redundant but harmless check of %s', (_title, source) => {
   expect(diagnosticsFor(source)).toEqual([]);
 });
 
@@ -394,7 +394,7 @@ it.each([
   ['a JSON command may come from a module', 'JSON.GET', 'redis7.2', 'unfamiliar-command'],
   ['a typo in a JSON command is an error', 'JSON.GETT', undefined, 'unknown-command'],
   ['a known command can be too new for the target', 'ARSET', 'redis8.6', 'too-new'],
-])('unknown commands: %s', (_title, name, target, rule) => {
+])("when a script calls a command that the target doesn't have, %s", (_title, name, target, rule) => {
   const options = target === undefined ? {} : { target };
   expect(lintScript(`return redis.call('${name}', KEYS[1])`, options)).toMatchObject([{ rule }]);
 });

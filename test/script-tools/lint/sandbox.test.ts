@@ -40,8 +40,11 @@ it("the linter's return types for Lua library functions match what they really r
   expect(wrong).toEqual([]);
 });
 
-it.each([...FIRST_ARGUMENT_TYPES])('%s requires a %s as its first argument', (name, type) => {
-  const engine = new Engine();
-  const other = type === 'table' ? '5' : '{}';
-  expect(() => engine.eval(`return ${name}(${other})`, [])).toThrow(`(${type} expected, got`);
-});
+it.each([...FIRST_ARGUMENT_TYPES])(
+  'the Lua function %s throws unless its first argument is a %s, as the linter assumes',
+  (name, type) => {
+    const engine = new Engine();
+    const other = type === 'table' ? '5' : '{}';
+    expect(() => engine.eval(`return ${name}(${other})`, [])).toThrow(`(${type} expected, got`);
+  },
+);

@@ -50,7 +50,7 @@ describe('the parser', () => {
     ['an assignment to a call', 'f() = 1', 4],
     ['an unmatched bracket', 'x = }', 4],
     ['nesting that is too deep for the VM', `return ${'('.repeat(10_000)}`, 256],
-  ])('reports the offset of %s', (_title, source, at) => {
+  ])('throws a ParseError at the right offset for %s', (_title, source, at) => {
     expect(() => parseChunk(readTokens(source).tokens)).toThrow(new ParseError(at) as unknown as Error);
   });
 

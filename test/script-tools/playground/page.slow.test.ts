@@ -259,7 +259,7 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     }
   });
 
-  it('shows a lesson while you work on its example, but not above your own script', async () => {
+  it("shows an example's explanatory text while you edit that example, and hides it for your own script", async () => {
     await write(EXAMPLES[0]?.script.replace('KEYS[1]))', 'KEYS[1]) or 0)') ?? '');
     await page.fill('#keys', 'stock:milk sales');
     await page.locator('#now', { hasText: 'only 0 left' }).waitFor();
@@ -277,20 +277,23 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
   it.each([
     ['a phone', { width: 375, height: 667 }, ['#now']],
     ['a small laptop', { width: 1366, height: 700 }, ['#now', '#clients input', '#keys', '#data']],
-  ])('shows the reply after Run on %s', async (_device, viewport, selectors) => {
-    const small = await browser.newPage({ viewport });
-    await small.goto(server.url);
-    await small.locator('#now', { hasText: '(integer) 3' }).waitFor();
-    await small.click('#run');
-    const bar = await small.locator('footer').boundingBox();
-    for (const selector of selectors) {
-      const { y = -1, height = 0 } = (await small.locator(selector).boundingBox()) ?? {};
-      expect(y, selector).toBeGreaterThanOrEqual(0);
-      expect(y + height, selector).toBeLessThanOrEqual(bar?.y ?? 0);
-    }
-    expect(await small.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width);
-    await small.close();
-  });
+  ])(
+    'keeps the reply visible without scrolling after Run is clicked, on the screen of %s',
+    async (_device, viewport, selectors) => {
+      const small = await browser.newPage({ viewport });
+      await small.goto(server.url);
+      await small.locator('#now', { hasText: '(integer) 3' }).waitFor();
+      await small.click('#run');
+      const bar = await small.locator('footer').boundingBox();
+      for (const selector of selectors) {
+        const { y = -1, height = 0 } = (await small.locator(selector).boundingBox()) ?? {};
+        expect(y, selector).toBeGreaterThanOrEqual(0);
+        expect(y + height, selector).toBeLessThanOrEqual(bar?.y ?? 0);
+      }
+      expect(await small.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width);
+      await small.close();
+    },
+  );
 
   it('pauses an infinite loop automatically and explains why', async () => {
     await write('while true do end');

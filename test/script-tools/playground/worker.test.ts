@@ -124,7 +124,7 @@ describe('running a script in the playground', () => {
     expect(run).toMatchObject(Object.fromEntries(wanted));
   });
 
-  it('steps from the start of one line to the start of the next', async () => {
+  it('seeking to a line stops at its start, and goes on to its next execution each time it is repeated', async () => {
     const workbench = new Workbench();
     await workbench.run(
       { ...INPUT, script: 'local n = 0\nfor i = 1, 2 do\n\n  n = n + i\nend\nreturn n' },
@@ -162,7 +162,7 @@ function matching(value: unknown): unknown {
 }
 
 describe('playground console clients', () => {
-  it('start from the displayed data, block on each other, and receive Pub/Sub messages', async () => {
+  it("start from the displayed data, can unblock each other's blocking commands, and receive Pub/Sub messages", async () => {
     const workbench = new Workbench();
     const input = {
       ...INPUT,

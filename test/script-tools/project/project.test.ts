@@ -43,7 +43,7 @@ it.each([
     "const take = defineScript({ parse(a) { a.push(1); }, SCRIPT: `return redis.call('GET', KEYS[1])` });",
     'take',
   ],
-])('names a script after %s', (_title, source, name) => {
+])('names a script that is embedded in a source file after %s', (_title, source, name) => {
   expect(new Project(new Map([['a.ts', source]]), '.').scripts.map((script) => script.name)).toEqual([name]);
 });
 
@@ -202,7 +202,7 @@ describe('selecting a script with FILE:NAME', () => {
       `${file}:give`,
       ':4: the script depends on a, which is only known at run time',
     ],
-  ])('rejects %s', async (_title, word, message) => {
+  ])('rejects with an explanatory error for %s', async (_title, word, message) => {
     await expect(readNamedScript(word)).rejects.toThrow(message);
   });
 });

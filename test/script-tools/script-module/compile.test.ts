@@ -43,7 +43,7 @@ it.each([
     '-- ARGV[1] the number of tokens to take from the bucket\nreturn ARGV[1]',
     '[numberOfTokens: Word], string',
   ],
-])('infers for %j the type arguments <%s>', (source, types) => {
+])('the function generated for the script %j has the TypeScript type arguments <%s>', (source, types) => {
   expect(declared(source)).toEqual([`buy: ClientScript<${types}>`]);
 });
 
@@ -101,7 +101,7 @@ it.each<[change: string, isSame: boolean, edit: (module: string) => string]>([
   ['the number of keys', false, (module) => module.replace('keys: 1', 'keys: 2')],
   ['appended Lua', false, (module) => module.replace('\n`,', "\n` + 'x',")],
   ['a deleted function', false, (module) => module.slice(0, module.indexOf('export'))],
-])('after a change to %s, isSameModule returns %s', (_change, isSame, edit) => {
+])('after a generated module is edited (%s), isSameModule returns %s', (_change, isSame, edit) => {
   const edited = edit(generate(SOURCE));
   expect(edited).not.toBe(generate(SOURCE));
   expect(isSameModule(edited, generate(SOURCE))).toBe(isSame);

@@ -71,7 +71,7 @@ it.each<[string, ScriptClient, readonly Engine[]]>([
   ['a node-redis 4.7 cluster', older[1], masters],
   ['a node-redis 4.0 cluster', older[2], masters],
 ])(
-  '%s loads two versions on every master, runs each, and deletes the old one',
+  'with %s, two versions of a function library load on every master and run, and the old one can be deleted',
   async (_name, client, servers) => {
     const [old, current] = [addBy(1), addBy(100)];
     expect(await old(client, 'a')).toEqual([1, 'ok']);
@@ -104,7 +104,7 @@ it('neither replaces nor deletes a library of the same name that was loaded with
   expect(engine.call('FCALL', 'add', 0)).toBe('deployed');
 });
 
-it("applies ioredis's key prefix", async () => {
+it("a library function's call applies ioredis's keyPrefix to its keys", async () => {
   await addBy(1)(prefixed, 'a');
   expect(engine.call('KEYS', '*')).toEqual(['app:a']);
 });

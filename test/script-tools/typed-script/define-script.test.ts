@@ -151,7 +151,7 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
     () => take({ internal_send_command: sent, evalsha: sent, eval: sent } as never, 'k', 1),
     'the first argument is a node-redis 3 client: scripts require node-redis 4 or later, or ioredis 5',
   ],
-])('a typed script rejects %s', async (_title, call, message) => {
+])("a typed script's call rejects with a TypeError for %s", async (_title, call, message) => {
   await expect(call()).rejects.toThrow(new TypeError(message));
 });
 

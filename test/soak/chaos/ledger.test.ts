@@ -8,7 +8,7 @@ const write = (hold: string, token: number, value: number): Entry => ({
   ...{ kind: 'write', resource: 'a', hold, token, value },
 });
 
-describe("the chaos test's ledger checker", () => {
+describe("checkLedger, which checks the chaos test's record of lock holders and writes", () => {
   it.each<[string, readonly Entry[]]>([
     ['consecutive holders', [claim('x', 1, 1), claim('x', 5, 1), claim('y', 6, 2)]],
     ['concurrent readers', [claim('x', 1, 3, true), claim('y', 2, 3, true), claim('x', 3, 3, true)]],
@@ -16,7 +16,7 @@ describe("the chaos test's ledger checker", () => {
       'writes that are each based on the previous one',
       [write('x', 1, 1), write('x', 1, 2), write('y', 4, 3)],
     ],
-  ])('accepts %s', (_, entries) => {
+  ])('finds no violation in %s', (_, entries) => {
     expect(checkLedger(entries)).toEqual([]);
   });
 
@@ -34,7 +34,7 @@ describe("the chaos test's ledger checker", () => {
       'a: a write of x with token 1 after y with 2',
     ],
     ['a lost update', [write('x', 0, 1), write('y', 0, 1)], 'a: y wrote over an update of x'],
-  ])('reports %s', (_, entries, found) => {
+  ])('reports a violation for %s', (_, entries, found) => {
     expect(checkLedger(entries)).toEqual([found]);
   });
 });

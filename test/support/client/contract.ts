@@ -62,10 +62,13 @@ export function clientContract<Client extends object>(contract: ClientContract<C
         beforeAll(async () => {
           compared = await compare(targets, { rows, sharing }, open);
         });
-        it.each(Object.keys(rows))('%s', (name) => {
-          expectSame(compared, name);
-          if (contract.isNewest) expect(compared[0][name]).not.toMatch(/^throws TypeError/m);
-        });
+        it.each(Object.keys(rows))(
+          'the client gets the same results from tidelock as from redis-server for: %s',
+          (name) => {
+            expectSame(compared, name);
+            if (contract.isNewest) expect(compared[0][name]).not.toMatch(/^throws TypeError/m);
+          },
+        );
       });
     }
 

@@ -43,9 +43,12 @@ test.each([
   ['pairs', '*4\r\n:2\r\n:9\r\n:1\r\n:8\r\n', '*4\r\n:1\r\n:8\r\n:2\r\n:9\r\n'],
   ['deep', '*1\r\n~2\r\n:2\r\n:1\r\n', '*1\r\n~2\r\n:1\r\n:2\r\n'],
   ['exact', '*2\r\n:2\r\n:1\r\n', '*2\r\n:2\r\n:1\r\n'],
-] as const)('canonical() in %s mode normalises the reply %j', (order, raw, expected) => {
-  expect(canonical(raw, order)).toBe(expected);
-});
+] as const)(
+  'canonical(), which sorts replies for comparison, gives the expected order in %s mode for the reply %j',
+  (order, raw, expected) => {
+    expect(canonical(raw, order)).toBe(expected);
+  },
+);
 
 describe.skipIf(!oracleAvailable)(
   'the reference redis-server for differential tests (needs redis-server)',

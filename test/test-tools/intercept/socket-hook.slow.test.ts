@@ -76,7 +76,7 @@ it('redirects cluster and Sentinel clients of both libraries', async () => {
   expect(lines).toEqual(['2,2,2,2']);
 });
 
-it('blocks a client that it cannot redirect, except for PING and addresses that are passed through', async () => {
+it('blocks Redis commands from a client that it cannot redirect, except PING and those to `passthrough` addresses', async () => {
   const port = await startOutsideServer();
   const [blocked, ...others] = await run(`
     const send = (text) => {
@@ -123,7 +123,7 @@ it('preserves a wrapper that the application puts around `socket.write`', async 
   expect(lines).toEqual(['HELO', 'QUIT']);
 });
 
-it('lets a package with "redis" in its name talk to another service during `explore`', async () => {
+it('doesn\'t intercept a non-Redis connection made by a package with "redis" in its name during `explore`', async () => {
   const lines = await run(`
     const { explore } = await import('tidelock/race');
     const cache = new (require('node:module'))('redis-cache');

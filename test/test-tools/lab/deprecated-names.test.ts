@@ -14,7 +14,7 @@ it('tidelock/lab still exports its deprecated names as aliases', () => {
   expectTypeOf<lab.JudgedViolation>().toEqualTypeOf<lab.CheckedViolation>();
 });
 
-it('gives a plan the same replay token with the new and the deprecated option names', () => {
+it('a fault plan gets the same replay token whether it uses the new or the deprecated option names', () => {
   const tokenOf = (plan: lab.Plan) => lab.writeToken({ library: 'any', level: 'port', seed: 1, plan });
   const plan = lab.planOf({ assumptions: { dataLoss: 2 }, guarantees: { bypass: 5 } });
   expect(plan).toMatchObject({ assumptions: { amnesia: 2 }, promises: { bypass: 5 } });
@@ -26,11 +26,14 @@ it.each<[lab.SpaceChanges, lab.SpaceChanges]>([
   [{ assume: { ...lab.SPACE.assume, dataLoss: 0 } }, { assume: { amnesia: 0 } }],
   [{ beyond: ['dataLoss'] }, { beyond: ['amnesia'] }],
   [{ guarantees: { bypass: 5 } }, { promises: { bypass: 5 } }],
-])('generates the same plans for %j as for %j', (current, deprecated) => {
-  const plans = (space: lab.SpaceChanges) => [...Array(20).keys()].map(lab.planner(fc, space));
-  expect(plans(current)).toEqual(plans(deprecated));
-  expect(plans(current)).not.toEqual(plans({}));
-});
+])(
+  'generates the same fault plans for the options %j as for their deprecated spelling %j',
+  (current, deprecated) => {
+    const plans = (space: lab.SpaceChanges) => [...Array(20).keys()].map(lab.planner(fc, space));
+    expect(plans(current)).toEqual(plans(deprecated));
+    expect(plans(current)).not.toEqual(plans({}));
+  },
+);
 
 describe.each(['directory', 'folder'])('the option `%s`', (name) => {
   const option = { [name]: '/nowhere' };

@@ -9,10 +9,13 @@ import { MAX_SEEDS, seedsBeginningWith } from '../../support/lab/seeds.ts';
 /** More seeds than the search needs for any mutant that isn't marked as subtle. */
 const FEW_SEEDS = 250;
 
-it.each(MUTANTS)('the lab finds a violated guarantee in locks without $name', async (mutant) => {
-  const caught = await searchForViolation(
-    mutant,
-    seedsBeginningWith(mutant.knownSeed, mutant.isSubtle ? MAX_SEEDS : FEW_SEEDS),
-  );
-  expect(mutant.breaks).toContain(caught?.promise);
-});
+it.each(MUTANTS)(
+  "the lab finds a violated guarantee in tidelock's locks when this safeguard is removed: $name",
+  async (mutant) => {
+    const caught = await searchForViolation(
+      mutant,
+      seedsBeginningWith(mutant.knownSeed, mutant.isSubtle ? MAX_SEEDS : FEW_SEEDS),
+    );
+    expect(mutant.breaks).toContain(caught?.promise);
+  },
+);

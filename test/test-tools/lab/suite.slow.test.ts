@@ -71,7 +71,7 @@ describe('lockSafetySuite', () => {
     expect(outcomes.size).toBe(16);
   });
 
-  it('fails every test if readLock returns resources that were never requested', async () => {
+  it("fails every test if the adapter's readLock maps a key to a resource that no client requested", async () => {
     const readLock: LabAdapter['readLock'] = (key, value) => ({ resource: key, holder: value });
     const outcomes = await outcomesOf((runner) =>
       lockSafetySuite({ ...plainLock(), readLock }, { runner, seeds: 2 }),

@@ -33,7 +33,7 @@ it('throws an error whose stack trace points to the line in the test', async () 
   expect(frame).toMatch(/explore\.test\.ts(\?vitest=\d+)?:\d+:\d+/);
 });
 
-it("explains that a schedule in TIDELOCK_ORDER that can't be replayed may belong to another test", async () => {
+it("the error for a TIDELOCK_ORDER schedule that can't be replayed says that it may belong to another test", async () => {
   vi.stubEnv('TIDELOCK_ORDER', 'abbbaa');
   const once = (redis: Redis) => redis.incr('seats');
   await expect(explore({ clients: [once, once] })).rejects.toThrow(
@@ -47,18 +47,21 @@ it('rethrows a RangeError from `setup` unchanged, even if TIDELOCK_ORDER is set'
   await expect(explore({ setup, clients: [() => {}] })).rejects.toThrow(/^Invalid array length$/);
 });
 
-it.each(['schedule', 'order'])('replays one schedule with the option `%s`', async (name) => {
-  const options = {
-    setup: (redis: Redis) => redis.set('seats', 1),
-    clients: [reserve('a'), reserve('b')],
-  };
-  expect(await explore({ ...options, [name]: 'aaab' })).toMatchObject({ tried: 1, isComplete: true });
-  await expect(explore({ ...options, [name]: 'abbbaa' })).rejects.toMatchObject({
-    schedule: 'abbbaa',
-    order: 'abbbaa',
-    tried: 1,
-  });
-});
+it.each(['schedule', 'order'])(
+  'runs only the given schedule when it is passed in the option `%s`',
+  async (name) => {
+    const options = {
+      setup: (redis: Redis) => redis.set('seats', 1),
+      clients: [reserve('a'), reserve('b')],
+    };
+    expect(await explore({ ...options, [name]: 'aaab' })).toMatchObject({ tried: 1, isComplete: true });
+    await expect(explore({ ...options, [name]: 'abbbaa' })).rejects.toMatchObject({
+      schedule: 'abbbaa',
+      order: 'abbbaa',
+      tried: 1,
+    });
+  },
+);
 
 describe('explore with invalid input', () => {
   it.each([

@@ -9,7 +9,7 @@ describe.each(Object.entries(PUBLISHED_RACES))(
     it.each([
       ['without an invariant', {}],
       ['with an invariant', { finally: holds }],
-    ])('is found %s', async (__, rule) => {
+    ])('is found by explore() %s', async (__, rule) => {
       await expect(explore({ ...others, ...rule, clients: racy })).rejects.toBeInstanceOf(RaceFound);
     });
 

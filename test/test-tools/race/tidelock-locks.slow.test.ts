@@ -86,7 +86,7 @@ it('reports no race if `tryUsing` skips its callback because the other caller ho
   });
 });
 
-it('ignores the Pub/Sub messages of a Redlock with a custom prefix', async () => {
+it("doesn't report the Pub/Sub messages of a Redlock with a custom prefix as a race", async () => {
   const count = (redis: Redis) => new Redlock([redis], { prefix: 'app:' }).using('n', () => redis.incr('n'));
   expect(await explore({ clients: [count, count], sharesMemory: false })).toMatchObject({ isComplete: true });
 });

@@ -89,7 +89,7 @@ describe('a simulated process that never yields', () => {
   });
 });
 
-it("leaves the host's AsyncLocalStorage working after it is terminated", async () => {
+it("the real process's AsyncLocalStorage still works after a stuck simulated process is terminated", async () => {
   const child = fileURLToPath(new URL('./context-child.ts', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [...FROM_SOURCE, child]);
   expect(stdout).toBe('kept\n');
@@ -147,7 +147,7 @@ describe('an unhandled error in a simulated process', () => {
 });
 
 describe('random IDs in a simulated process', () => {
-  it('are passed to the observer exactly as the process receives them', async () => {
+  it("are reported to the simulation's observer callback with the same values that the process receives", async () => {
     const { drawn, exports } = await run(
       "const crypto = require('crypto'); module.exports = [crypto.randomBytes(8).toString('hex'), crypto.randomUUID()]",
     );

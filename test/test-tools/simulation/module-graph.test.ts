@@ -42,7 +42,7 @@ describe('a simulated process', () => {
     ['Object.keys(process.env).length', 0],
     ['Object.prototype.toString.call(process)', '[object process]'],
     ["require('tty').isatty(1)", false],
-  ])('returns the simulated value for %s', (expression, value) =>
+  ])('evaluates %s to a simulated value, not that of the real process', (expression, value) =>
     expect(run(`module.exports = ${expression}`)).toBe(value),
   );
 
@@ -138,7 +138,7 @@ describe('a simulated process', () => {
     ["require('worker_threads').isMainThread", true],
     ["require('os').cpus().length", 1],
     ["require('fs').existsSync('/etc/passwd')", false],
-  ])('returns the expected value for %s', (expression, value) =>
+  ])('evaluates the use of a built-in module in %s to the expected value', (expression, value) =>
     expect(run(`module.exports = ${expression}`)).toBe(value),
   );
 
@@ -208,7 +208,7 @@ module.exports = Promise.all([
   });
 
   it.each(['redlock', 'redlock4', '@sesamecare-oss/redlock', 'redis-semaphore', 'redlock-universal'])(
-    'loads %s unmodified',
+    'can require the unmodified npm package %s',
     (name) => expect(new ModuleGraph(new ManualWorld()).require(name, here)).toBeTruthy(),
   );
 });

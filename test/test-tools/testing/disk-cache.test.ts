@@ -87,7 +87,7 @@ it('ignores a cache entry that another build of tidelock wrote', () => {
   expect(files()).toHaveLength(1);
 });
 
-it('ignores a cache file that contains the entry of a different key', () => {
+it('ignores a cache file whose contents were written for a different cache key', () => {
   newCache().get('one', () => 1);
   newCache().get('two', () => 2);
   const contents = files().map((path) => readFileSync(path));
@@ -120,7 +120,7 @@ it('stores neither very long scripts nor an endless series of generated ones', (
   expect(files().length).toBeLessThanOrEqual(100);
 });
 
-it('keeps entries in memory, up to a limit', () => {
+it('keeps entries in memory up to a size limit, and reads later ones from disk again', () => {
   const cache = newCache();
   const keys = Array.from({ length: 30 }, (_, index) => String(index).padEnd(100_000));
   for (const key of keys) cache.get(key, () => 'first');
@@ -131,7 +131,7 @@ it('keeps entries in memory, up to a limit', () => {
   ]);
 });
 
-it("runs a script in two engines from one entry, without sharing the script's state", () => {
+it("two engines run a script from the same cache entry without sharing the script's state", () => {
   const cache = newCache();
   const script =
     "local function add() return redis.call('INCR', 'n') end for i = 1, 5000 do add() end return add()";

@@ -12,7 +12,7 @@ import { Servers } from '../../../src/test-tools/testing/servers.ts';
 describe.each([
   ['ioredis 5', ioredis5],
   ['ioredis 6', ioredis6 as unknown as typeof ioredis5],
-])('%s', (_name, real) => {
+])('in-process connections of %s', (_name, real) => {
   function setUp() {
     const servers = new Servers();
     const { Redis } = embedIoredis(real, servers.router);
@@ -61,7 +61,7 @@ describe.each([
     expect([await publisher.publish('news', 'hello'), await publisher.get('key')]).toEqual([1, 'second']);
   });
 
-  it('runs the commands of an opening connection after those of an open one', async () => {
+  it('runs a command on an established connection before an earlier one on a connection that is still opening', async () => {
     const { open, ready } = setUp();
     const established = await ready();
     const written = open().set('key', 'value');

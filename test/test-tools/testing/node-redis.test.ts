@@ -105,7 +105,7 @@ describe.each(MAJORS)('%s connected to an embedded server', (_name, real) => {
     await expect(cluster.sUnion(['a', 'b'])).rejects.toThrow('CROSSSLOT');
   });
 
-  it('reuses one socket path for each address and kind of client', () => {
+  it('returns a stable, distinct socket path for standalone, cluster and Sentinel clients of one address', () => {
     const address = { host: 'one', port: 7001 };
     const paths = () => [
       servers.pathTo(address),

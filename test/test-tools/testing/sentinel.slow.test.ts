@@ -91,7 +91,7 @@ describe.each([
     client = undefined;
   });
 
-  it('connects to the embedded server named after the master', async () => {
+  it('connects to the embedded server whose host name is the Sentinel master name', async () => {
     client = await open(servers);
     await client.set('key', 'value');
     expect(servers.at('mymaster').call('GET', 'key')).toBe('value');

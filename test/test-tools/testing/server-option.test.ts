@@ -73,7 +73,7 @@ describe('the `addresses` option', () => {
     await expect(open({ name: 'main', sentinels: [{ host: 'other' }] }).ping()).rejects.toThrow();
   });
 
-  it('always includes the server behind REDIS_URL, whose URL contains the password', async () => {
+  it('never refuses the server at REDIS_URL, even if it is empty, and that URL includes the password', async () => {
     const { servers, createClient } = setUp({ addresses: [], password: 'p@ss' });
     const environment: Record<string, string> = {};
     await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
@@ -95,7 +95,7 @@ describe('server settings', () => {
     expect((await once(open({ port: 6380, password: 'wrong' }), 'error'))[0].message).toContain('WRONGPASS');
   });
 
-  it('apply to servers that already exist, except for databases', () => {
+  it('also apply to servers that already exist, but changing `databases` on one throws', () => {
     const { servers } = setUp();
     const engine = servers.at();
     servers.configure({ config: { maxmemory: '1gb' } });

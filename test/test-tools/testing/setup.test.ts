@@ -49,7 +49,7 @@ it('rejects scripts that the hosted Redis service named in TIDELOCK_LIKE would r
   vi.unstubAllEnvs();
 });
 
-it("discards a test's writes afterwards, and keeps the data from before the test", async () => {
+it("the test setup rolls back each test's writes, and keeps the data that was written before the test", async () => {
   const { servers, runner } = await start();
   const engine = engineOfTests(servers);
   engine.call('SET', 'seed', 1);
@@ -61,7 +61,7 @@ it("discards a test's writes afterwards, and keeps the data from before the test
   await engine.close();
 });
 
-it("follows the test's fake timers", () => {
+it("an embedded server's clock follows the test's fake timers, so advancing them expires keys", () => {
   const engine = new Servers().at();
   vi.useFakeTimers();
   try {
@@ -75,7 +75,7 @@ it("follows the test's fake timers", () => {
   }
 });
 
-it('releases its port and timers when the tests finish', async () => {
+it('the test setup closes its port and timers when the tests finish', async () => {
   const left = await handlesLeftBy(async () => {
     const { servers, environment } = await start();
     const engine = engineOfTests(servers);
@@ -89,7 +89,7 @@ it('releases its port and timers when the tests finish', async () => {
   expect(left).toEqual([]);
 });
 
-it("keeps its port open while a test's client is still connected", async () => {
+it("the test setup keeps its port open while a test's client is still connected", async () => {
   const { servers, environment } = await start();
   const redis = new Redis(environment.REDIS_URL as string);
   await redis.ping();

@@ -50,7 +50,7 @@ it("registerUpstash routes each Upstash Redis host to its own engine, and doesn'
   expect(escaped).toEqual(others);
 });
 
-it('the setup files replace real credentials and hard-coded hosts, and open a port for other processes', async () => {
+it('the test setup redirects real Upstash URLs to the embedded server, and serves its REST API on a local port', async () => {
   onTestFinished(() => engineOfTests(servers).close());
   const environment: Record<string, string> = { UPSTASH_REDIS_REST_URL: 'https://real.upstash.io' };
   await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
@@ -62,7 +62,7 @@ it('the setup files replace real credentials and hard-coded hosts, and open a po
   expect(escaped).toEqual(['http://localhost:8079']);
 });
 
-it('streams messages until the client unsubscribes, and fails while the server is stopped', async () => {
+it('an Upstash subscriber receives messages until it unsubscribes, and requests fail while the server is stopped', async () => {
   registerUpstash(servers.router, {});
   const redis = connect('https://one.upstash.io');
   const messages: unknown[] = [];

@@ -35,7 +35,7 @@ it("connects each kind of client in a worker thread to the main thread's servers
   client.destroy();
 });
 
-it('disconnects clients when the server stops, and reconnects them when it restarts', async () => {
+it("a worker thread's client is disconnected when the server stops, and reconnects when it restarts", async () => {
   const redis = new Redis({ ...gate.connector('pathTo', 'down'), retryStrategy: () => 5 });
   redis.on('error', () => {});
   await redis.set('greeting', 'hello');

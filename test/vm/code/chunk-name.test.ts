@@ -16,7 +16,7 @@ describe('chunk names in error messages', () => {
     expect(formatChunkName(name, RUNTIME_NAME_SIZE)).toBe(shown);
   });
 
-  it('allows a longer name in compile errors', () => {
+  it('keeps more of a long name in compile errors before truncating it', () => {
     expect(formatChunkName('x'.repeat(70), COMPILE_NAME_SIZE)).toBe(`[string "${'x'.repeat(63)}..."]`);
   });
 });

@@ -11,13 +11,13 @@ const PADDING = 'if false == nil then nothing = nil end '.repeat(MAX_STRUCTURED_
 const programs = readPrograms('vm').filter(({ name }) => /^(control|coroutine)\//.test(name));
 
 it.each(programs)(
-  '$name prints the same output when its main function compiles to a dispatch loop',
+  'the Lua program $name prints the same output when it is so large that it compiles to a switch-based loop',
   (program) => {
     expect(printedByVm({ ...program, source: PADDING + program.source })).toBe(program.expected);
   },
 );
 
-it('a function compiled to a dispatch loop can yield, and each iteration gets fresh variables', () => {
+it('a Lua function so large that it compiles to a switch-based loop can yield, and gets fresh loop variables', () => {
   const { vm } = makeVm();
   const body = `${PADDING} local fs = {} for i = 1, 3 do fs[i] = function() return i end end
     for i = 1, 3 do coroutine.yield(fs[i]()) end return 'end'`;

@@ -8,7 +8,7 @@ const PADDING = `if nil then local t ${'t.x = t.y '.repeat(300)}end `;
 const programs = readPrograms('vm').filter(({ name }) => /^(control|error|meta|scope|table)\//.test(name));
 
 it.each(programs)(
-  '$name prints the same output when its main function is too long to inline table access',
+  'the Lua program $name prints the same output when it is too long for table accesses to be inlined',
   (program: Program) => {
     expect(printedByVm({ ...program, source: PADDING + program.source })).toBe(program.expected);
   },

@@ -11,7 +11,7 @@ import { readThirdPartyPackages } from '../../support/script/third-party/package
 
 const readJson = (path: string | URL) => JSON.parse(readFileSync(path, 'utf8'));
 
-it('compiles an ordinary script with fengari', () => {
+it("the engine parses an ordinary script with the fengari package's Lua compiler", () => {
   const stacks: string[] = [];
   const { read } = Lexer.prototype;
   const { stackTraceLimit } = Error;
@@ -35,7 +35,7 @@ it('pins the installed version of fengari exactly', () => {
 });
 
 it.each(Object.entries(PATCHES).flatMap(([file, patches]) => patches.map((patch) => ({ file, ...patch }))))(
-  'patches $file: $why',
+  "the patch to fengari's $file still applies: $why",
   ({ file, ...patch }) => {
     const source = readFileSync(fengariPath(file), 'utf8');
     expect(applyPatch(source, patch)).not.toBe(source);

@@ -138,7 +138,7 @@ describe.skipIf(!hasOracle())(
         'multiples of π/2',
         range(-40, 40).flatMap((n) => ['sin', 'cos'].map((name): Call => [name, (n * Math.PI) / 2])),
       ],
-    ])('exactly, for %s', (_title, calls) => {
+    ])('with identical results for %s', (_title, calls) => {
       expect(differences(calls)).toEqual([]);
     });
   },

@@ -37,7 +37,7 @@ describe.skipIf(!oracleAvailable)(
       ['string.format errors', FORMAT_ROWS],
       ['table', TABLE_ROWS],
       ['math', MATH_ROWS],
-    ])('for %s', async (_name, rows) => {
+    ])('for the test expressions on %s', async (_name, rows) => {
       const vm = standardVm();
       for (let from = 0; from < rows.length; from += BATCH) {
         const batch = rows.slice(from, from + BATCH);

@@ -91,7 +91,8 @@ const singleValueBuiltins = [...builtinsOf(makeVm().vm.globals)].filter(
 );
 
 describe('builtins that are marked as returning one value', () => {
-  test('include more than 30 functions', () => expect(singleValueBuiltins.length).toBeGreaterThan(30));
+  test('include more than 30 functions, so that the next test checks enough of them', () =>
+    expect(singleValueBuiltins.length).toBeGreaterThan(30));
 
   test.each(singleValueBuiltins)(
     '%s returns one value of its declared type for any arguments',

@@ -119,7 +119,7 @@ it('a variable changed in the debugger affects the reply that the application re
   expect(code).toBe(1);
 });
 
-it('freezes the program clock while a script is paused', async () => {
+it("stops the debugged program's clock while a script is paused, so that its test doesn't time out", async () => {
   write('none.mjs', 'export default {};');
   const running = captureOutput(
     spawn(process.execPath, [tidelock.path, 'debug', ...VITEST], { cwd: directory }),
@@ -133,7 +133,7 @@ it('freezes the program clock while a script is paused', async () => {
   expect(code, stderr).toBe(0);
 });
 
-it('lets the program start further processes after detach', async () => {
+it("lets the debugged command start further processes, which run normally, after the debugger's detach command", async () => {
   const twice = `${process.execPath} take.mjs && ${process.execPath} take.mjs`;
   const { code, stdout, stderr } = await debug(['sh', '-c', twice], ['detach']).ended();
   expect(stdout.match(/^# pass 1$/gm), stderr).toHaveLength(2);

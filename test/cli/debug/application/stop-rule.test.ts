@@ -49,11 +49,14 @@ it.each<[string, CallSource, Situation, string]>([
     { breakpoints: [ELSEWHERE] },
     'run',
   ],
-])('the debugger %s', (_title, source, { wanted, breakpoints = [], keys = [], call }, decision) => {
-  const all = new Breakpoints();
-  all.all = breakpoints;
-  const rule = new StopRule(all, wanted);
-  rule.watchedKeys = keys.map((key) => bytes(key));
-  const handed = { kind: 'script', name: 'f', ...call } as ForwardedCall;
-  expect(rule.decide(handed, source)).toBe(decision);
-});
+])(
+  'when an application calls a script, the debugger %s',
+  (_title, source, { wanted, breakpoints = [], keys = [], call }, decision) => {
+    const all = new Breakpoints();
+    all.all = breakpoints;
+    const rule = new StopRule(all, wanted);
+    rule.watchedKeys = keys.map((key) => bytes(key));
+    const handed = { kind: 'script', name: 'f', ...call } as ForwardedCall;
+    expect(rule.decide(handed, source)).toBe(decision);
+  },
+);

@@ -26,7 +26,7 @@ it('communicates over standard input and output, and exits when the session ends
   expect(await running.ended()).toMatchObject({ code: 0, stderr: '' });
 });
 
-it('works when it is forked the way VS Code does it', async () => {
+it('answers Debug Adapter Protocol requests when started with child_process.fork(), as VS Code does', async () => {
   const execArgv = ['-e', 'delete process.env.ELECTRON_RUN_AS_NODE;require(process.argv[1])'];
   const child = fork(tidelock.path, ['debug', '--dap'], { execArgv, silent: true });
   const running = captureOutput(child, INPUT);

@@ -112,7 +112,7 @@ it.each([
   ['nonsense', 'unknown command nonsense: type "help" for a list\n'],
   ['re', 'unknown command re: type "help" for a list\n'],
   ['', 'buy.lua:5, step 3\n'],
-])('the debugger prints the expected output for %j', async (command, shown) => {
+])("typing %j at the debugger's prompt prints the expected output", async (command, shown) => {
   const texts = await type(['s', command]);
   expect(texts[1]?.startsWith(shown), texts[1]).toBe(true);
 });

@@ -11,7 +11,7 @@ describe('SlotSet', () => {
     expect([...claimedSlots(slots.claim())]).toEqual([0, 7, 16_383]);
   });
 
-  it('claim() returns a snapshot that later changes do not affect', () => {
+  it('claim() returns a bitmap of the current slots that later additions do not change', () => {
     const slots = new SlotSet();
     slots.add(1);
     const claim = slots.claim();

@@ -22,7 +22,7 @@ describe('SCRIPT KILL from a new connection stops an infinite loop anywhere in a
   });
   afterAll(() => stop());
 
-  it.each(sampleCases(INFINITE_LOOPS, 12))('%s', async (source) => {
+  it.each(sampleCases(INFINITE_LOOPS, 12))('kills the script %s', async (source) => {
     const client = await startScript(target, 'EVAL', source, '0');
     client.send('*1\r\n$4\r\nPING\r\n');
     expect(await callOnNewConnection(target, 'GET', 'key')).toBe(BUSY);

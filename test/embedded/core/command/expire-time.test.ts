@@ -39,7 +39,7 @@ describe('expire times', () => {
     ['the largest PX plus 1', PX, String(MAX - 1_700_000_000_000n + 1n), INVALID],
     ['a non-integer', EX, '1.5', NOT_INTEGER],
     ['more than 64 bits', PXAT, '9223372036854775808', NOT_INTEGER],
-  ])('are parsed and range-checked: %s', (_title, form, text, expected) => {
+  ])('are parsed, or rejected if invalid or out of range: %s', (_title, form, text, expected) => {
     expect(thrownBy(() => expireTimeArg(bytes(text), form, origin))).toEqual(expected);
     expect(thrownBy(() => positiveExpireTimeArg(bytes(text), form, origin))).toEqual(expected);
   });

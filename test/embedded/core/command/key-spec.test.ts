@@ -33,7 +33,10 @@ const rows: readonly [
 ];
 
 describe('key specifications', () => {
-  it.each(rows)('locate the keys for: %s', (_title, specs, request, expected) => {
-    expect(keyPositions(specs, request.split(' ').map(bytes))).toEqual(expected);
-  });
+  it.each(rows)(
+    'find the positions of the keys in a request, given: %s',
+    (_title, specs, request, expected) => {
+      expect(keyPositions(specs, request.split(' ').map(bytes))).toEqual(expected);
+    },
+  );
 });

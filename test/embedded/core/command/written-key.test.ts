@@ -13,6 +13,6 @@ it.each([
   ['NOSUCH a', []],
   ['FLUSHALL', 'any'],
   ['SWAPDB 0 1', 'any'],
-])('%s may write the keys %j', (request, keys) => {
+])('keysWrittenBy reports that the request %s may write the keys %j', (request, keys) => {
   expect(keysWrittenBy(commandTable, request.split(' ').map(bytes))).toEqual(keys);
 });

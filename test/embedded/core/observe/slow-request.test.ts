@@ -43,16 +43,19 @@ it.each([
   ['SRANDMEMBER set 1', ['SRANDMEMBER set 1']],
   [`SORT set BY nosuch`, []],
   [`EVAL "${READ}" 1 set`, ['SRANDMEMBER set 1', `EVAL ${READ} 1 set`]],
-])('logs only the slow commands when %s runs in-process between fast ones', (request, expected) => {
-  runFastCommands(1000);
-  world.isSlow = true;
-  const [name = '', ...words] = splitArguments(request) ?? [];
-  engine.call(name, ...words);
-  world.isSlow = false;
-  runFastCommands(1000);
-  expect(slowLogEntries().map(([words]) => words)).toEqual(expected);
-  for (const [, micros] of slowLogEntries()) expect(micros).toBeGreaterThanOrEqual(20_000);
-});
+])(
+  'the slow log records only the slow commands when engine.call runs %s between many fast ones',
+  (request, expected) => {
+    runFastCommands(1000);
+    world.isSlow = true;
+    const [name = '', ...words] = splitArguments(request) ?? [];
+    engine.call(name, ...words);
+    world.isSlow = false;
+    runFastCommands(1000);
+    expect(slowLogEntries().map(([words]) => words)).toEqual(expected);
+    for (const [, micros] of slowLogEntries()) expect(micros).toBeGreaterThanOrEqual(20_000);
+  },
+);
 
 describe('the slow log records a slow command from a network client', () => {
   const SHORT = Array.from({ length: 40 }, (_, i) => ['SET', `key:${i}`, 'x']);

@@ -28,7 +28,7 @@ describe('configuration parameters', () => {
       }
   });
 
-  it('that are stored in the Config class are never restricted to one fixed value', () => {
+  it('that have a field in the Config class can be changed, rather than accepting only one fixed value', () => {
     expect(Object.keys(new Config()).filter((name) => findParameter(name)?.fixedValue !== undefined)).toEqual(
       [],
     );

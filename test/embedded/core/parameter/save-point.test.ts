@@ -15,6 +15,9 @@ it.each([
   ['0 1', undefined],
   ['1 -1', undefined],
   ['a 1', undefined],
-])('parses or rejects the save points %j', (text, points) => {
-  expect(parseSavePoints(text)).toEqual(points);
-});
+])(
+  'parseSavePoints parses the save setting %j into seconds and changes, or returns undefined if it is invalid',
+  (text, points) => {
+    expect(parseSavePoints(text)).toEqual(points);
+  },
+);

@@ -83,7 +83,7 @@ it.each([
   },
 );
 
-it('the AOF is rewritten if a value cannot be dumped', async () => {
+it("the AOF is rewritten, and keeps the write, if a command fails midway and its key can't be serialized", async () => {
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-bug-'));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const engine = await Engine.open({ dir, appendonly: true, save: '' });
@@ -147,7 +147,7 @@ it('if an effect listener throws, the client gets an error and other listeners s
   other.close();
 });
 
-it('a command family that failed to load is retried on the next lookup', () => {
+it('a lazily loaded group of commands that failed to load is loaded again on the next lookup', () => {
   const commands = [new Engine().core.commands.get('get') as Command];
   let tries = 0;
   const load = (): readonly Command[] => {

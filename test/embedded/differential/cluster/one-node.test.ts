@@ -79,7 +79,7 @@ for (const [compat, server] of SERVERS)
         await oracle?.stop();
       });
 
-      it.each(Object.entries(REQUESTS))('%s', async (_title, requests) => {
+      it.each(Object.entries(REQUESTS))('gives the same replies for %s', async (_title, requests) => {
         await compareClusters(
           { ours, theirs },
           requests.map((words) => [0, ...words]),

@@ -345,16 +345,19 @@ describe.skipIf(!oracleAvailable || COMPARED === 'valkey-9.1')(
       return reply;
     }
 
-    it.each(Object.entries(SESSIONS))('%s', async (_title, session) => {
-      for (const each of [port, oracle.port]) {
-        await ask(each, 'FLUSHALL');
-        await ask(each, 'CONFIG', 'SET', 'busy-reply-threshold', '5000');
-      }
-      expect(comparable(await transcribe(port, session))).toEqual(
-        comparable(await transcribe(oracle.port, session)),
-      );
-      expect(await ask(port, 'DBSIZE')).toBe(await ask(oracle.port, 'DBSIZE'));
-    });
+    it.each(Object.entries(SESSIONS))(
+      "the debugger's output is the same for: %s",
+      async (_title, session) => {
+        for (const each of [port, oracle.port]) {
+          await ask(each, 'FLUSHALL');
+          await ask(each, 'CONFIG', 'SET', 'busy-reply-threshold', '5000');
+        }
+        expect(comparable(await transcribe(port, session))).toEqual(
+          comparable(await transcribe(oracle.port, session)),
+        );
+        expect(await ask(port, 'DBSIZE')).toBe(await ask(oracle.port, 'DBSIZE'));
+      },
+    );
 
     it("SYNC mode persists the script's writes", async () => {
       const session: LdbSession = {

@@ -79,7 +79,7 @@ describe.skipIf(!oracleAvailable)(
     }
 
     it.each(packages.flatMap(({ scripts }) => scripts))(
-      '$name replies the same to nonsense arguments',
+      'the script $name returns the same replies on both servers when called with meaningless arguments',
       async ({ source }) => {
         const calls = ARGUMENTS.map((args) => ['EVAL', source, String(KEY_COUNT), ...KEYS, ...args]);
         await sameOnBoth(calls);

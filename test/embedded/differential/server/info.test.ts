@@ -32,7 +32,7 @@ describe.skipIf(!oracleAvailable)('INFO matches redis-server (needs redis-server
     await oracle.stop();
   });
 
-  it('rdb_changes_since_last_save: FLUSHALL counts each key, and resets it if save points are set', async () => {
+  it('FLUSHALL adds each key to rdb_changes_since_last_save, and resets the count if save points are set', async () => {
     const changesIn = (raw: string) => /changes_since_last_save:\d+/.exec(raw)?.[0];
     const requests = [
       ['CONFIG', 'SET', 'save', '3600 1'],
@@ -88,15 +88,18 @@ describe.skipIf(!oracleAvailable)('INFO matches redis-server (needs redis-server
     ],
     ['ACL SETUSER default -exec', 'MULTI', 'EXEC', 'EXEC x', 'ACL SETUSER default +@all'],
     ['BLPOP none 0.001', 'XGROUP CREATE s g $ MKSTREAM', 'AUTH x', 'AUTH a b', 'INFO'],
-  ])('commandstats and errorstats match after %s, …', async (...requests) => {
-    for (const request of ['CONFIG RESETSTAT', 'SET a x', ...requests]) {
-      const argv = splitArguments(request) ?? [];
-      ours.call(argv);
-      await theirs.call(...argv);
-    }
-    const asked = ['INFO', 'commandstats', 'errorstats'];
-    expect(countersIn(ours.call(asked))).toEqual(countersIn(await theirs.call(...asked)));
-  });
+  ])(
+    'commandstats and errorstats match after a sequence of requests that starts with %s',
+    async (...requests) => {
+      for (const request of ['CONFIG RESETSTAT', 'SET a x', ...requests]) {
+        const argv = splitArguments(request) ?? [];
+        ours.call(argv);
+        await theirs.call(...argv);
+      }
+      const asked = ['INFO', 'commandstats', 'errorstats'];
+      expect(countersIn(ours.call(asked))).toEqual(countersIn(await theirs.call(...asked)));
+    },
+  );
 
   it('counts blocked clients and those with a timeout, but not disconnected ones', async () => {
     const requests = ['BLPOP none 0', 'BLPOP none 100', 'WAIT 1 0', 'WAIT 1 100000', 'WAIT 1 100000'];

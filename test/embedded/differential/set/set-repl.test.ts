@@ -23,7 +23,7 @@ describe.skipIf(!oracleAvailable)('redis.set_repl propagates as in redis-server 
   });
   afterAll(() => oracle.stop());
 
-  it.each(Object.entries(SCRIPTS))('%s', (_, script) =>
+  it.each(Object.entries(SCRIPTS))('both servers propagate the same commands: %s', (_, script) =>
     expectSameEffects(oracle, [
       ['w', `EVAL ${script} 0`],
       ['w', 'SET after 1'],

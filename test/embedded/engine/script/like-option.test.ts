@@ -45,7 +45,7 @@ const ROWS: readonly (readonly [TargetName, script: string, keys: number, error:
 ];
 
 it.each(ROWS)(
-  'an engine that imitates %s (the like option) rejects the script %s with %i keys',
+  "an engine with like: %s, which imitates that server's restrictions, rejects the script %s with %i keys",
   (like, script, keys, error) => {
     const given = ['a', 'b'].slice(0, keys);
     expect(() => new Engine({ like }).eval(script, given, [])).toThrow(error);

@@ -29,7 +29,7 @@ describe('JSON text', () => {
     expect(() => reformat(text)).toThrow(refusal(error)),
   );
 
-  it(`passes the JSON and path fuzzer (SEED=${SEED})`, () => {
+  it(`causes no unexpected failure in 1,000 rounds of fuzzing with random documents and paths (SEED=${SEED})`, () => {
     expect(() => fuzzJson(Number(SEED), 1000)).not.toThrow();
   });
 });
@@ -46,10 +46,10 @@ describe('CBOR', () => {
     ['83f4f5f6', '[false,true,null]'],
     // A typed array of 16-bit integers.
     ['d84d440100ffff', '[1,-1]'],
-  ])('decodes %s', (hex, text) => expect(fromCbor(hex)).toBe(text));
+  ])('decodes the hex bytes %s to the expected JSON', (hex, text) => expect(fromCbor(hex)).toBe(text));
 
   it.each(['', '82', '6261', '0000', 'f97c00', '9bffffffffffffffff', '81'.repeat(2000)])(
-    'rejects bad input %#',
+    'throws for malformed or too deeply nested input (case %#)',
     (hex) => expect(() => fromCbor(hex)).toThrow(refusal(/invalid CBOR|levels deep/)),
   );
 });

@@ -33,10 +33,13 @@ it.each([
   ['valkey-8.1', 20, true, 13],
   ['valkey-9.1', 1, false, 112],
   ['valkey-9.1', 32, true, 71],
-] as const)('in %s, strings with a %i-byte key (expires: %s) use embstr up to %i bytes', (...row) => {
-  const [server, keyLength, expires, max] = row;
-  const place = { key: bytes('k'.repeat(keyLength)), expires };
-  const terms = { config: new Config(), compat: behaviourOf(server) };
-  const encodings = [max, max + 1].map((length) => encodingOf(bytes('x'.repeat(length)), terms, place));
-  expect(encodings).toEqual(['embstr', 'raw']);
-});
+] as const)(
+  'when emulating %s, a string under a %i-byte key (has a TTL: %s) is encoded as embstr up to %i bytes',
+  (...row) => {
+    const [server, keyLength, expires, max] = row;
+    const place = { key: bytes('k'.repeat(keyLength)), expires };
+    const terms = { config: new Config(), compat: behaviourOf(server) };
+    const encodings = [max, max + 1].map((length) => encodingOf(bytes('x'.repeat(length)), terms, place));
+    expect(encodings).toEqual(['embstr', 'raw']);
+  },
+);

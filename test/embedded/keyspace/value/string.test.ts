@@ -67,7 +67,7 @@ describe('a string value', () => {
     expect(expectString(undefined)).toBeUndefined();
   });
 
-  it('bufferOf() reuses an existing StringBuffer', () => {
+  it('bufferOf() returns a value that is already a StringBuffer without copying it', () => {
     const buffer = new StringBuffer(bytes('a'));
     expect(bufferOf(buffer)).toBe(buffer);
     expect(bufferOf(undefined).text()).toBe('');

@@ -95,18 +95,21 @@ describe('an AOF with a custom name', () => {
       appenddirname: name,
       appendfilename: `${name}.aof`,
     })),
-  ])('can be exchanged with redis-server: $appendfilename', async (CONFIG) => {
-    await write(CONFIG);
-    const settings = Object.entries(CONFIG).flatMap(([name, value]) => [`--${name}`, value]);
-    const oracle = await requireOracle(['--appendonly', 'yes', ...settings], { dir });
-    const theirs = await RawConnection.connect(oracle.port);
-    expect(await theirs.call('INCR', 'n')).toBe(':2\r\n');
-    theirs.close();
-    await oracle.stop({ keepsDir: true });
-    const engine = await Engine.open({ dir, save: '', config: CONFIG });
-    expect(engine.call('GET', 'n')).toBe('2');
-    await engine.close();
-  });
+  ])(
+    'can be continued by redis-server and then loaded by tidelock again: $appendfilename',
+    async (CONFIG) => {
+      await write(CONFIG);
+      const settings = Object.entries(CONFIG).flatMap(([name, value]) => [`--${name}`, value]);
+      const oracle = await requireOracle(['--appendonly', 'yes', ...settings], { dir });
+      const theirs = await RawConnection.connect(oracle.port);
+      expect(await theirs.call('INCR', 'n')).toBe(':2\r\n');
+      theirs.close();
+      await oracle.stop({ keepsDir: true });
+      const engine = await Engine.open({ dir, save: '', config: CONFIG });
+      expect(engine.call('GET', 'n')).toBe('2');
+      await engine.close();
+    },
+  );
 });
 
 it('removes the files of an interrupted rewrite at the next start, and no others', async () => {

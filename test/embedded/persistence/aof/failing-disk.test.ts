@@ -42,7 +42,7 @@ describe('an AOF on a failing disk', () => {
     }
   }, 60_000);
 
-  it('can be enabled during writes, whichever disk operation fails at first', async () => {
+  it('is eventually enabled by CONFIG SET appendonly yes during writes, whichever disk operation fails once', async () => {
     for (let failsAt = 1; ; failsAt++) {
       const disk = new SimulatedDisk();
       disk.takesTime = true;

@@ -58,7 +58,7 @@ describe.skipIf(!oracleAvailable)(
     }
 
     it.each([undefined, false, true])(
-      'loads the snapshot if the AOF is outdated, with appendonly: %s',
+      'loads the snapshot if the AOF is older than it, with the option appendonly: %s',
       (appendonly) =>
         withDirectory(async (dir) => {
           const engine = await Engine.open({ dir, ...(appendonly !== undefined && { appendonly }) });

@@ -116,18 +116,21 @@ it.each([
     'GET text',
     'new',
   ],
-])('replays the AOF correctly for %s', async (_title, commands, question, expected) => {
-  writeFileSync(file, '');
-  const first = await Engine.open({ dir, clock: 'manual' });
-  const call = (engine: Engine, line: string) => engine.call(...(line.split(' ') as [string, ...string[]]));
-  for (const line of ['DEBUG SET-ACTIVE-EXPIRE 0', 'SET text old', 'HSETEX h PX 100 FIELDS 1 f v'])
-    call(first, line);
-  first.call('RESTORE', 'copy', 0, first.callBuffer('DUMP', 'h') as Buffer);
-  for (const line of commands.split('|')) line === 'wait' ? first.clock.advance(10) : call(first, line);
-  await first.close();
-  await using second = await Engine.open({ dir });
-  expect(call(second, question)).toBe(expected);
-});
+])(
+  'replaying the AOF on restart restores the right value for %s',
+  async (_title, commands, question, expected) => {
+    writeFileSync(file, '');
+    const first = await Engine.open({ dir, clock: 'manual' });
+    const call = (engine: Engine, line: string) => engine.call(...(line.split(' ') as [string, ...string[]]));
+    for (const line of ['DEBUG SET-ACTIVE-EXPIRE 0', 'SET text old', 'HSETEX h PX 100 FIELDS 1 f v'])
+      call(first, line);
+    first.call('RESTORE', 'copy', 0, first.callBuffer('DUMP', 'h') as Buffer);
+    for (const line of commands.split('|')) line === 'wait' ? first.clock.advance(10) : call(first, line);
+    await first.close();
+    await using second = await Engine.open({ dir });
+    expect(call(second, question)).toBe(expected);
+  },
+);
 
 it('the error for an unknown command in an AOF suggests `tidelock serve --skip-unsupported-data yes`', async () => {
   writeFileSync(file, FIRST + encodeCommands('NEWCOMMAND a'));
@@ -151,22 +154,25 @@ it.each([
   expect(engine.call(...(question.split(' ') as [string]))).toBe(expected);
 });
 
-it.each([true, false])('loads stored functions on a slow machine, with appendonly %s', async (appendonly) => {
-  const library = `#!lua name=slow
+it.each([true, false])(
+  'stored functions load at startup even on a machine slow enough to exceed the load timeout (appendonly: %s)',
+  async (appendonly) => {
+    const library = `#!lua name=slow
     local sum = 0 for i = 1, 1e6 do sum = sum + 1 end
     redis.register_function('sum', function() return sum end)`;
-  writeFileSync(file, '');
-  const first = await Engine.open({ dir, appendonly, clock: 'manual' });
-  first.call('FUNCTION', 'LOAD', library);
-  await first.close();
-  const world = new ManualWorld();
-  let nowMs = 0;
-  world.monotonicMs = () => (nowMs += 1000);
-  await using second = await Engine.open({ dir, world });
-  second.call('DEBUG', 'RELOAD');
-  expect(() => second.call('FUNCTION', 'LOAD', 'REPLACE', library)).toThrow('FUNCTION LOAD timeout');
-  expect(second.call('FCALL', 'sum', 0)).toBe(1e6);
-});
+    writeFileSync(file, '');
+    const first = await Engine.open({ dir, appendonly, clock: 'manual' });
+    first.call('FUNCTION', 'LOAD', library);
+    await first.close();
+    const world = new ManualWorld();
+    let nowMs = 0;
+    world.monotonicMs = () => (nowMs += 1000);
+    await using second = await Engine.open({ dir, world });
+    second.call('DEBUG', 'RELOAD');
+    expect(() => second.call('FUNCTION', 'LOAD', 'REPLACE', library)).toThrow('FUNCTION LOAD timeout');
+    expect(second.call('FCALL', 'sum', 0)).toBe(1e6);
+  },
+);
 
 it('replays a RESTORE without the hash fields that had already expired', async () => {
   writeFileSync(file, '');

@@ -61,7 +61,7 @@ it('an engine that takes over a data directory fsyncs the old AOF file before ad
   expect(syncedBeforeManifest).toEqual([FIRST, SECOND]);
 });
 
-it('repairing an AOF file whose final length is fixed in the manifest ("sealed") doesn\'t lose later writes', async () => {
+it('truncating a damaged AOF file also removes its recorded length from the manifest, so later writes survive', async () => {
   const damaged = `${encodeCommands('RPUSH list old')}damage\r\n${encodeCommands('RPUSH list lost')}`;
   const dir = createDataDirectory({
     [MANIFEST]: `file ${FIRST} seq 1 type i sealed ${damaged.length}\nfile ${SECOND} seq 2 type i\n`,

@@ -40,14 +40,14 @@ const PROGRAM = `
   };
   for (code of ['EINVAL', 'EBADF', 'ENOTSUP', 'EPERM', 'EIO']) console.log(code, await attempt(false), await attempt(true));`;
 
-it('snapshots and AOFs are written where directories cannot be synced, but an I/O error fails', async () => {
+it("snapshots and AOFs are still written if the file system can't fsync directories, but EIO fails the save", async () => {
   expect((await runProgram(PROGRAM)).trim().split('\n')).toEqual([
     ...['EINVAL', 'EBADF', 'ENOTSUP', 'EPERM'].map((code) => `${code} 2 2`),
     'EIO ERR EIO: fsync',
   ]);
 });
 
-it('data survives under Windows file rules, with a virus scanner and a backup tool', async () => {
+it('data survives restarts under Windows file locking while a virus scanner or backup tool holds files open', async () => {
   const home = mkdtempSync(join(tmpdir(), 'tidelock-windows-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const output = await runProgram(`

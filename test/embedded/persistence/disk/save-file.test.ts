@@ -15,7 +15,7 @@ describe('saving a file atomically', () => {
   it.each([
     ['synchronously', async (procedure: Procedure<number>) => runNow(procedure)],
     ['asynchronously', runLater],
-  ])('makes the file durable by the time the save completes, %s', async (_how, run) => {
+  ])('makes the file survive a power loss as soon as the save completes, when run %s', async (_how, run) => {
     const disk = new SimulatedDisk();
     expect(await run(save(disk, 'one ', 'two'))).toBe(7);
     expect(disk.afterPowerLoss(PATH)?.toString()).toBe('one two');

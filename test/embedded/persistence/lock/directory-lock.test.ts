@@ -86,7 +86,7 @@ describe('the lock of a data directory', () => {
   });
 
   it.each(['a'.repeat(120), '数'.repeat(32)])(
-    'works under a directory with the long name %s',
+    "still excludes a second owner if the directory's path contains the long name %s",
     async (name) => {
       const [one, other] = [join(dir, name, 'one'), join(dir, name, 'other')];
       for (const directory of [one, other]) mkdirSync(directory, { recursive: true });
@@ -200,7 +200,7 @@ function ownLockFile(): string {
 }
 
 describe.each([{ appendonly: true }, { appendonly: false }])(
-  'an engine with %o whose lock file is deleted',
+  'an engine opened with the options %o, whose directory lock file is then deleted',
   (options) => {
     it('recreates the file, and locks other engines out again', async () => {
       await using engine = await Engine.open({ dir, ...options });

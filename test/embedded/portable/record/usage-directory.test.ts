@@ -14,7 +14,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-it('writes the script usage of all engines to the directory in the next event loop turn', async () => {
+it('writes which commands and keys each script used, from all engines, to the directory in the next event loop turn', async () => {
   const source = "return redis.call('GET', ARGV[1])";
   for (const key of ['a', 'b']) new Engine().eval(source, ['a'], [key]);
   await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));

@@ -71,7 +71,7 @@ describe('command support of each Redis-compatible server', () => {
     expect(streams.filter(({ name }) => commandRestriction(named('garnet'), name) === undefined)).toEqual([]);
   });
 
-  it('every command that a target lists is in the command table', () => {
+  it("every command named in a server's list of restrictions is a command that tidelock knows", () => {
     const listed = TARGETS.flatMap(({ commands = [] }) => commands.flatMap(([names]) => names.split(' ')));
     expect(listed.filter((name) => commandTable.get(name) === undefined)).toEqual([]);
   });
@@ -83,7 +83,7 @@ it('unsupported redis.* functions are found with and without the redis. prefix',
   expect(memberRestriction(named('dragonfly'), 'redis.call')).toBeUndefined();
 });
 
-it("a server's description can list shebang flags that it rejects", () => {
+it('Kvrocks is known to reject the shebang flag allow-oom, but not no-writes', () => {
   expect(flagRestriction(named('kvrocks'), 'allow-oom')).toMatchObject({ verdict: 'fails' });
   expect(flagRestriction(named('kvrocks'), 'no-writes')).toBeUndefined();
 });

@@ -88,7 +88,7 @@ describe('the RDB parser', () => {
     expect(read(file, 10, { checksum: false }).keys).toHaveLength(2);
   });
 
-  it('leaves the bytes after the end of the file in `rest`', () => {
+  it('exposes the input that follows the RDB end marker as `rest`', () => {
     const { parser } = read(Buffer.concat([fileOf(KEYS), Buffer.from('*1\r\n')]), 5);
     expect(parser.rest.toString()).toBe('*1\r\n');
   });

@@ -57,7 +57,7 @@ describe('a FUNCTION DUMP payload', () => {
       [],
       'ERR Failed loading library payload',
     ],
-  ])('is rejected: %s', (_what, payload, sources, complaint) => {
+  ])('is rejected with the expected error message for %s', (_what, payload, sources, complaint) => {
     expect(outcome(payload)).toEqual({ sources, complaint });
   });
 

@@ -53,7 +53,7 @@ describe('RDB layouts of Redis 8.6 to 8.10', () => {
     expect(keys.get(bytes('plain'))).toMatchObject({ pairs: ['name', 'bob', 'age', '42'] });
   });
 
-  it('reads template hashes in DUMP form, which includes the field names', () => {
+  it('reads template-encoded hashes from a DUMP payload, where the field names are stored with the values', () => {
     const keys = read((writer) => {
       writer.byte(29);
       text(writer, 'packed');
@@ -79,7 +79,7 @@ describe('RDB layouts of Redis 8.6 to 8.10', () => {
     expect([...keys]).toEqual([['k', 'v']]);
   });
 
-  it('reads streams with idempotent producers and released entries', () => {
+  it('reads streams that contain XADD IDMP producers and pending entries that no consumer owns', () => {
     const id = (writer: RdbWriter, ms: number): void => {
       writer.idHalf(ms);
       writer.idHalf(0);

@@ -138,7 +138,7 @@ describe('an in-process replica', () => {
     expect(replica.call('GET', 'k')).toBe('1');
   });
 
-  it('calls onPromoted once, with its former master', () => {
+  it('calls its onPromoted callback with its former master only once, even if it is promoted twice', () => {
     const { master, replica } = startPair();
     const promoted: unknown[] = [];
     replicationOf(replica).onPromoted = (before) => promoted.push(before);
@@ -147,7 +147,7 @@ describe('an in-process replica', () => {
     expect(promoted).toEqual([master.core]);
   });
 
-  it('applies each write once if the link is cut before the replica was ever read', () => {
+  it('applies each write exactly once if its link is cut and restored before any client has read from it', () => {
     const { master, replica, link } = startPair();
     for (let i = 0; i < 3; i++) master.call('INCR', 'n');
     link.cut();
@@ -197,7 +197,7 @@ describe('an in-process replica', () => {
     ]);
   });
 
-  it('loses the last writes when promoted, and the other nodes can then replicate from it', () => {
+  it('discards its most recent writes when promoted with loseLastMs, and other nodes can then replicate from it', () => {
     const { world, nodes } = startEngines(3);
     const [master, first, second] = nodes as [Engine, Engine, Engine];
     replicationOf(first).follow(master.core);

@@ -46,7 +46,7 @@ it('writes updated hit counts before the process exits', async () => {
   await until('the counts', async () => written().some(({ lines }) => lines[0]?.hits === 3));
 });
 
-it("take('new') returns a script only if new lines were covered, and take('all') also for repeated hits", () => {
+it("ScriptCounter.take('new') returns only scripts with newly covered lines, and take('all') also those run again", () => {
   const counter = new ScriptCounter();
   const engine = new Engine();
   engine.core.scripts.make = () => luaScriptRunner(engine.core, { onVm: (vm) => vm.addProbe(counter) });

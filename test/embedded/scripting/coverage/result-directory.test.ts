@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(path, { recursive: true, force: true }));
 
-it('keeps the latest contents of each file, separately for each writer', () => {
+it("ResultDirectory.write() overwrites its own earlier file of the same name, but not another writer's", () => {
   const directory = new ResultDirectory(path);
   directory.write('a', { runs: 1 });
   directory.write('a', { runs: 2 });

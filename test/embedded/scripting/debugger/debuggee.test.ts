@@ -198,7 +198,7 @@ describe('input typed in the debugger', () => {
     expect(debuggee.reply).toBe('typed');
   });
 
-  it('at an earlier step reruns the later steps on the data of that moment', () => {
+  it('that writes to Redis at an earlier step changes the results of the later steps', () => {
     const debuggee = debug(SCRIPT);
     debuggee.goOn(({ line }) => line === 6);
     debuggee.goTo(6);

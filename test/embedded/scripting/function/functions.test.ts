@@ -153,7 +153,7 @@ describe('LibraryStore', () => {
     expect(store.find('f')).toBeUndefined();
   });
 
-  it('is unchanged after a conflict, but lets a function move between replaced libraries', () => {
+  it('is unchanged if add() fails on a duplicate function name, but lets replaced libraries swap functions', () => {
     const store = new LibraryStore();
     store.add([library('a', 'f'), library('b', 'g')]);
     expect(() => store.add([library('c', 'h'), library('b', 'F')])).toThrow();

@@ -51,6 +51,6 @@ const STATEFUL: readonly (readonly [title: string, body: string])[] = [
 ];
 
 describe('detecting whether a function keeps state between calls', () => {
-  it.each(STATELESS)('stateless: %s', (_title, body) => expect(keepsState(body)).toBe(false));
-  it.each(STATEFUL)('stateful: %s', (_title, body) => expect(keepsState(body)).toBe(true));
+  it.each(STATELESS)('classifies as stateless: %s', (_title, body) => expect(keepsState(body)).toBe(false));
+  it.each(STATEFUL)('classifies as stateful: %s', (_title, body) => expect(keepsState(body)).toBe(true));
 });

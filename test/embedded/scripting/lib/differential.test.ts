@@ -45,7 +45,7 @@ describe.skipIf(!oracleAvailable)('the Lua libraries match redis-server (needs r
     ['cmsgpack', CMSGPACK_ROWS],
     ['struct', STRUCT_ROWS],
     ['bit', BIT_ROWS],
-  ])('%s', async (_name, rows) => {
+  ])('the %s library returns the same results and errors', async (_name, rows) => {
     const vm = libraryVm();
     for (let from = 0; from < rows.length; from += BATCH) {
       const batch = rows.slice(from, from + BATCH);

@@ -144,20 +144,26 @@ const rows = [
 ];
 
 describe('a long-running script that is switched midway to interruptible execution', () => {
-  it.each(rows)('neither repeats nor loses any effect: $title', async ({ source, runOf }) => {
-    const whole = await runOf(source, { first: 1e9 });
-    for (const first of SWITCH_POINTS)
-      expect(await runOf(source, { first, ration: 7, fastMs: 0 }), `switched at ${first}`).toEqual(whole);
-  });
+  it.each(rows)(
+    'neither repeats nor loses a write or other side effect: $title',
+    async ({ source, runOf }) => {
+      const whole = await runOf(source, { first: 1e9 });
+      for (const first of SWITCH_POINTS)
+        expect(await runOf(source, { first, ration: 7, fastMs: 0 }), `switched at ${first}`).toEqual(whole);
+    },
+  );
 });
 
 describe('a script that runs with coverage counters', () => {
-  it.each(rows)('behaves the same, with or without time slicing: $title', async ({ source, runOf }) => {
-    const whole = await runOf(source, { first: 1e9 });
-    const onVm: VmOptions['onVm'] = (vm) => {
-      vm.addProbe(new ScriptCounter());
-    };
-    expect(await runOf(source, { onVm, first: 1e9 })).toEqual(whole);
-    expect(await runOf(source, { onVm, first: 5, ration: 7, fastMs: 0 })).toEqual(whole);
-  });
+  it.each(rows)(
+    'gives the same result as without coverage, whether or not it runs in time slices: $title',
+    async ({ source, runOf }) => {
+      const whole = await runOf(source, { first: 1e9 });
+      const onVm: VmOptions['onVm'] = (vm) => {
+        vm.addProbe(new ScriptCounter());
+      };
+      expect(await runOf(source, { onVm, first: 1e9 })).toEqual(whole);
+      expect(await runOf(source, { onVm, first: 5, ration: 7, fastMs: 0 })).toEqual(whole);
+    },
+  );
 });

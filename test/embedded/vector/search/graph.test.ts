@@ -80,7 +80,7 @@ describe.each<Precision>(['float', 'byte', 'bit'])(
 );
 
 describe('nearest-neighbour graph', () => {
-  it('links every vector even if all are identical and few links are allowed', () => {
+  it('stays consistent when 300 identical vectors are added with a low limit on links per node', () => {
     const random = seededRandom();
     const vectors = new VectorRows('byte', 3);
     const graph = new HnswGraph(vectors, 4);

@@ -51,16 +51,19 @@ function outcomeOf(setup: readonly Command[], request: Request, proposed: number
 }
 
 describe('the fast path for acquiring a lock', () => {
-  it.each(Object.entries(LOCKS))('agrees with the general path if the lock is %s', (_, lock) => {
-    for (const { counter, floor, hint } of CASES) {
-      const setup = [
-        ['HSET', RECORD, 'high', HIGH, 'floor', floor, 'grace', 10_000] as const,
-        ...lock,
-        ...counter,
-      ];
-      expect(outcomeOf(setup, acquireRequest(CLAIM, 5_000, hint), hint + 1), JSON.stringify(setup)).toEqual(
-        outcomeOf(setup, waitRequest(CLAIM, 5_000, hint, PLACE), hint + 1),
-      );
-    }
-  });
+  it.each(Object.entries(LOCKS))(
+    'in acquire.lua gives the same reply and keys as the general code path if the lock is %s',
+    (_, lock) => {
+      for (const { counter, floor, hint } of CASES) {
+        const setup = [
+          ['HSET', RECORD, 'high', HIGH, 'floor', floor, 'grace', 10_000] as const,
+          ...lock,
+          ...counter,
+        ];
+        expect(outcomeOf(setup, acquireRequest(CLAIM, 5_000, hint), hint + 1), JSON.stringify(setup)).toEqual(
+          outcomeOf(setup, waitRequest(CLAIM, 5_000, hint, PLACE), hint + 1),
+        );
+      }
+    },
+  );
 });

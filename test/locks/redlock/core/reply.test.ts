@@ -25,7 +25,7 @@ describe("parsing a lock script's reply", () => {
   });
 
   it.each([[2], ['2'], [2n], [Buffer.from('2')]])(
-    'treats a reply that is just the number of requests as "every request got its expected answer": %s',
+    'treats a reply equal to the number of requests as shorthand for "each got the token that it expected": %s',
     (reply) => {
       expect(parseAnswers(reply, [70, 80])).toEqual([70, 80]);
       expect(parseAnswers(reply, [70, 80, 90])).toBeUndefined();

@@ -148,7 +148,7 @@ describe('a voting round (one attempt to get a lock from a quorum of instances)'
     ]);
   });
 
-  it('releases a grant that arrives after the lock has ended', () => {
+  it('releases a grant that arrives after the lock has been released or has expired', () => {
     const events: RoundEvent[] = [
       vote(0, granted(8)),
       vote(1, granted(8)),
@@ -253,7 +253,7 @@ function eventOf(
 }
 
 describe('with votes, lost messages, duplicates and late replies in any order', () => {
-  it('a voting round maintains its invariants', () => {
+  it('a voting round stays in a consistent state for any random sequence of these events', () => {
     fc.assert(
       fc.property(SIZES, fc.array(EVENT, { maxLength: 30 }), ([n, spares], plan) => {
         const rule = ruleOf(n);

@@ -92,7 +92,9 @@ class LockScripts {
 }
 
 function describeEachVersion(open: () => Promise<RawServer>): void {
-  describe.each(VERSIONS)('%s', (version) => defineTests(version, open));
+  describe.each(VERSIONS)('the %s version of the scripts (frozen is that of tidelock 0.1)', (version) =>
+    defineTests(version, open),
+  );
 }
 
 function defineTests(version: Version, open: () => Promise<RawServer>): void {
@@ -219,7 +221,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await locks.acquire('a', 'them')).toEqual(['granted', 502]);
   });
 
-  it('treats a missing fencing counter as the highest token ever granted', async () => {
+  it("continues from the highest token that the server ever granted if a resource's fencing counter is missing", async () => {
     await locks.acquire('a', 'me', 10_000, 900);
     await locks.release('a', 'me');
     await call('DEL', 'lock:token:{a}');
@@ -283,7 +285,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await call('HEXISTS', RECORD, 'mark')).toBe(0);
   });
 
-  it("doesn't initialise a server that has lost its data since it was marked as new", async () => {
+  it("doesn't initialise a server with a marker from inspect.lua that it has since lost with its data", async () => {
     await call('DEL', RECORD);
     const [, , mark] = (await locks.inspect()) as [string, number, string];
     await call('DEL', RECORD);
@@ -294,7 +296,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await locks.admit('bootstrap', 5, second)).toEqual(['admitted']);
   });
 
-  it("doesn't initialise a server whose marker was written under another run ID", async () => {
+  it("doesn't initialise an empty server if its marker from inspect.lua was written before a restart (other run ID)", async () => {
     locks.sign = 'run-id';
     const old = `${'f'.repeat(40)}|1.2|reader`;
     await call('DEL', RECORD);
@@ -371,7 +373,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
       ['quarantined', expect.any(Number), 'restarted'],
     ],
   ])(
-    'decides on the first acquire whether to start a grace period on a server whose lock metadata %s',
+    "on a client's first acquire, grants the lock or starts a grace period as expected if the server's lock metadata %s",
     async (_, agoS, run, expected) => {
       await call('HSET', RECORD, 'run', run, 'begun', await markersFrom(agoS));
       locks.sign = 'first-call';

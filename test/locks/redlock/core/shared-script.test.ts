@@ -35,7 +35,10 @@ function embedded(): RawServer {
 }
 
 function describeEachVersion(open: () => Promise<RawServer>): void {
-  describe.each(VERSIONS)('%s', (version) => defineTests(version, open));
+  describe.each(VERSIONS)(
+    'the %s version of the read lock scripts (frozen is that of tidelock 0.1)',
+    (version) => defineTests(version, open),
+  );
 }
 
 function defineTests(version: Version, open: () => Promise<RawServer>): void {
@@ -112,7 +115,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await call('TYPE', LOCK)).toBe('string');
   });
 
-  it('copies a read lock to a server with its existing fencing token', async () => {
+  it('stores a read lock that other servers have granted with its existing fencing token, without lowering the counter', async () => {
     expect(await share('r1', 10_000, 0, 600)).toEqual(['granted', 600]);
     expect(await share('r1', 10_000, 0, 50)).toEqual(['granted', 50]);
     expect([await call('GET', COUNTER), await call('HGET', 'lock:record', 'high')]).toEqual(['600', '600']);
@@ -143,7 +146,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await want(5)).toEqual(['wanted', 0]);
   });
 
-  it('copies an exclusive lock to a server only once no reader holds it there', async () => {
+  it('join.lua stores an exclusive lock that other servers have granted only once no reader holds it on this server', async () => {
     const join = () => first('join', all('w'), [DAY, 1, 'w', 10_000, 700]);
     await share('r1');
     await want(60_000);

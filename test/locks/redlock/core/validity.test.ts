@@ -24,7 +24,7 @@ function remainingAtExpiry(rateBound: number, clientRate: number, serverRate: nu
   return remainingMs(lease, { wallMs: shownMs, monotonicMs: shownMs });
 }
 
-describe('the validity of a lease', () => {
+describe('the time for which a client considers its lock valid', () => {
   it.each([
     // The client's clock rate, the server's clock rate, and the lease as the client sees it when the key expires.
     [1, 1, 'over'],
@@ -34,7 +34,7 @@ describe('the validity of a lease', () => {
     [0.994, 1.005, 'valid'],
     [0.995, 1.0061, 'valid'],
   ])(
-    'with a drift bound of 0.005, client rate %d and server rate %d, is %s when the key expires',
+    'with a clock drift bound of 0.005 and clock rates of %d (client) and %d (server), is %s when the key expires',
     (client, server, is) => {
       expect(remainingAtExpiry(0.005, client, server) > 0 ? 'valid' : 'over').toBe(is);
     },

@@ -16,7 +16,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['amnesiac'], { kind: 'amnesiac' }],
     [['quarantined', 40], { kind: 'quarantined', leftMs: 40 }],
     [['unrecovered', 1_700_000_000_000], { kind: 'unrecovered', untilMs: 1_700_000_000_000 }],
-  ])('parses %o', (answer, vote) => {
+  ])("converts the script's answer %o to the matching vote object", (answer, vote) => {
     expect(readVote(answer)).toEqual(vote);
   });
 
@@ -65,7 +65,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['held', -1, 6], 'held without a TTL'],
     [['amnesiac'], "is new or has lost its data, and hasn't joined the quorum yet"],
     [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
-  ])('describes %o for error messages', (answer, words) => {
+  ])('describes the answer %o in plain words for error messages', (answer, words) => {
     expect(describeVote(readVote(answer))).toBe(words);
   });
 });

@@ -75,7 +75,7 @@ function contract(open: () => FencedCounter): void {
     expect(await guarded.read()).toBe(0);
   });
 
-  it("rejects a write from a holder that hasn't called enter, because its reads may be stale", async () => {
+  it("rejects a write from a holder that hasn't first registered its token with enter(), as its reads may be stale", async () => {
     const guarded = open();
     await expect(guarded.write(lockOf(1), 9)).rejects.toBeInstanceOf(StaleToken);
     await guarded.enter(lockOf(1));
@@ -175,7 +175,7 @@ class IncrementingHolder {
 describe('MemoryFence', () => {
   contract(inMemory);
 
-  it('enters all resources of a lock, or none if the token is stale for one', () => {
+  it("enter() registers a lock's fencing token for all of its resources, or for none if it is stale for one", () => {
     const fence = new MemoryFence();
     fence.enter({ resources: ['b'], token: 5 });
     expect(() => fence.enter({ resources: ['a', 'b'], token: 4 })).toThrow(

@@ -21,14 +21,14 @@ describe.each([1, 3])('on %i servers', (count) => {
     await expect(pod().adopt(ticket)).rejects.toThrow(LockLost);
   });
 
-  it('the sender can adopt its own ticket inside its callback', async () => {
+  it("a holder can adopt the ticket that its own transfer() returned, inside its lock's callback", async () => {
     const { pod } = serviceFixture(count);
     const sender = pod();
     await sender.tryUsing('job', async (lock) => sender.adopt(await lock.transfer(60_000), () => {}));
     expect(await pod().inspect('job')).toBeUndefined();
   });
 
-  it('a ticket that three processes adopt at once runs only one callback', async () => {
+  it('if three processes adopt the same transfer ticket at once, one runs its callback and the others get LockLost', async () => {
     const { trueClock, nodes, pod } = serviceFixture(count);
     const ticket = await (await pod().acquire('job')).transfer();
     for (const node of nodes) node.linkBehaviour = () => ({ requestDelayMs: 1 + trueClock.random() * 3 });
@@ -39,7 +39,7 @@ describe.each([1, 3])('on %i servers', (count) => {
     expect([runs, reasons]).toEqual([1, [expect.any(LockLost), expect.any(LockLost)]]);
   });
 
-  it('a ticket is still valid after an adoption whose replies were lost', async () => {
+  it('a transfer ticket can still be adopted after an earlier adopt() failed because its replies were lost', async () => {
     const { trueClock, nodes, pod } = serviceFixture(count);
     const ticket = await (await pod().acquire('job')).transfer();
     for (const node of nodes)

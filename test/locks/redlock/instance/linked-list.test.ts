@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Link, LinkedList } from '../../../../src/locks/redlock/instance/linked-list.ts';
 
-it('keeps the same values in the same order as a Map', () => {
+it('LinkedList keeps its values in insertion order, like a Map, after any additions and removals', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(5), { maxLength: 40 }), (toggled) => {
       const list = new LinkedList<number>();

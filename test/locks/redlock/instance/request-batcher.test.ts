@@ -215,7 +215,7 @@ describe('RequestBatcher', () => {
       return { world, settles, reconnects, send, accepted };
     }
 
-    it('limits unanswered requests by their memory use', async () => {
+    it('stops accepting requests once the unanswered ones reach a memory limit, so fewer large ones than small ones', async () => {
       expect((await stalled()).accepted).toBe(10_600);
       expect((await stalled(new Array(768).fill('a'))).accepted).toBe(500);
     });
@@ -227,7 +227,7 @@ describe('RequestBatcher', () => {
       expect(await send(1_000)).toEqual([]);
     });
 
-    it('accepts requests again once a trial request is answered, although the earlier ones never are', async () => {
+    it('lets one probe request through after a while, and accepts all requests again once that one is answered', async () => {
       const { send, world, settles } = await stalled();
       world.advance(5_000);
       expect([await send(), await send()]).toEqual([[], [STALLED]]);

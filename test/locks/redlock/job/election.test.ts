@@ -70,21 +70,24 @@ it('a leader whose callback returns stays the leader, and one whose callback thr
   expect([errors, terms, failing.isLeader, steady.isLeader]).toEqual([['mine'], 1, false, true]);
 });
 
-it.each(['signal', 'close', 'callback'])('a candidate can leave the election through: %s', async (way) => {
-  const { trueClock, node, pod } = serviceFixture();
-  const [locks, controller] = [pod(), new AbortController()];
-  let terms = 0;
-  const lead = async () => {
-    terms++;
-    if (way === 'callback') await election.resign();
-  };
-  const election = locks.elect('leader', lead, { signal: controller.signal });
-  await flushPending();
-  if (way === 'signal') controller.abort();
-  if (way === 'close') await locks.close();
-  await advanceTime(trueClock, 100, 50);
-  expect([terms, node.holder('leader')]).toEqual([1, null]);
-});
+it.each(['signal', 'close', 'callback'])(
+  'a leader leaves the election for good when it is stopped through: %s',
+  async (way) => {
+    const { trueClock, node, pod } = serviceFixture();
+    const [locks, controller] = [pod(), new AbortController()];
+    let terms = 0;
+    const lead = async () => {
+      terms++;
+      if (way === 'callback') await election.resign();
+    };
+    const election = locks.elect('leader', lead, { signal: controller.signal });
+    await flushPending();
+    if (way === 'signal') controller.abort();
+    if (way === 'close') await locks.close();
+    await advanceTime(trueClock, 100, 50);
+    expect([terms, node.holder('leader')]).toEqual([1, null]);
+  },
+);
 
 it('elect throws synchronously for invalid arguments', () => {
   const locks = serviceFixture().pod();
@@ -106,7 +109,7 @@ it('an onError that throws does not end the election', async () => {
   warned.mockRestore();
 });
 
-it('telemetry does not report a follower as refused or failed', async () => {
+it('telemetry records no refusal or error for a candidate that is only waiting to become the leader', async () => {
   const { trueClock, pod } = serviceFixture();
   const problems: unknown[] = [];
   pod().elect('scheduler', () => {});

@@ -39,7 +39,7 @@ describe.each([1, 3])('on %i servers', (count) => {
     expect(await runsAt([12_000, 48_000, 132_000])).toEqual([12_000, 48_000, 132_000]);
   });
 
-  it('a shorter period takes effect within one new period', async () => {
+  it('runOnce with a shorter periodMs than before runs the job after one new period, not after the old one', async () => {
     const { trueClock, pod } = serviceFixture(count);
     const locks = pod();
     await locks.runOnce('report', { periodMs: 86_400_000 }, () => {});

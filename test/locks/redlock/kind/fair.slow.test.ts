@@ -71,7 +71,7 @@ describe('a fair lock', () => {
     expect(tookMs).toBeLessThanOrEqual(2_500);
   });
 
-  it("works with one server down, leaves no queue behind, and can't be combined with shared or permits", async () => {
+  it("is granted with one server down, leaves no queue keys, and can't be combined with `shared` or `permits`", async () => {
     const { client, nodes, trueClock } = quorumFixture(3);
     await (await client().acquire('begin')).release();
     const [first] = nodes;
@@ -152,7 +152,7 @@ function maxOvertakes(calls: readonly Call[]): number {
   return Math.max(0, ...overtakes);
 }
 
-describe('how often one client overtakes another', () => {
+describe('the number of times that a later request from one client gets the lock before a waiting client', () => {
   it('is at most once with fair locks', async () => {
     for (let seed = 1; seed <= quickOrFull(1, 3); seed++) {
       const calls = await contend(quorumFixture(3, seed), FAIR);

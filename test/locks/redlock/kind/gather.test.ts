@@ -5,7 +5,7 @@ import { advanceTime, flushPending, serviceFixture, timed } from '../../../suppo
 
 describe.each([1, 3])('on %i servers', (count) => {
   it.each(['other processes', 'the same process'])(
-    'a caller that wants two resources at once is not starved by %s',
+    'a caller that wants two resources at once is not starved by callers in %s that keep locking each one',
     async (rivals) => {
       const { trueClock, pod } = serviceFixture(count);
       const own = pod();

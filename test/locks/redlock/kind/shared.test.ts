@@ -62,7 +62,7 @@ describe('readers', () => {
     expect(await timed(trueClock, writing)).toMatchObject({ value: expect.any(Lock), tookMs: 0 });
   });
 
-  it('agree on a fencing token in a second round trip, and are copied to the remaining servers', async () => {
+  it('get one fencing token in a second round trip if counters differ, and their lock is copied to the other servers', async () => {
     const { nodes, client, trueClock } = quorumFixture(3);
     await (await client().acquire('begin')).release();
     const high = 2_000_000_000_000;
@@ -137,6 +137,6 @@ it.each([
   [{ permits: 0 }, 'permits must be from 1 to 128, got 0'],
   [{ permits: 129 }, 'permits must be from 1 to 128, got 129'],
   [{ permits: 1.5 }, 'permits must be a whole number, got 1.5'],
-])('rejects the options %o: %s', async (options, message) => {
+])('acquire rejects the options %o with the error: %s', async (options, message) => {
   await expect(quorumFixture(1).client().acquire('a', options)).rejects.toThrow(message);
 });

@@ -63,14 +63,17 @@ describe('acquire always settles', () => {
     expect(tookMs).toBeLessThanOrEqual(800);
   });
 
-  it.each([3, 5])("S6: immediately when one of %i instances doesn't reply", async (instances) => {
-    const quorum = await initialisedQuorum(instances);
-    for (const node of quorum.nodes.slice(0, 1)) node.linkBehaviour = () => SILENT;
-    const { value, tookMs } = await timed(quorum.trueClock, quorum.client().acquire('a', TTL));
-    expect(value).toBeInstanceOf(Lock);
-    expect(tookMs).toBe(0);
-    expect(await timed(quorum.trueClock, (value as Lock).release())).toMatchObject({ tookMs: 0 });
-  });
+  it.each([3, 5])(
+    "S6: without delay, and with the lock, when one of %i instances doesn't reply",
+    async (instances) => {
+      const quorum = await initialisedQuorum(instances);
+      for (const node of quorum.nodes.slice(0, 1)) node.linkBehaviour = () => SILENT;
+      const { value, tookMs } = await timed(quorum.trueClock, quorum.client().acquire('a', TTL));
+      expect(value).toBeInstanceOf(Lock);
+      expect(tookMs).toBe(0);
+      expect(await timed(quorum.trueClock, (value as Lock).release())).toMatchObject({ tookMs: 0 });
+    },
+  );
 });
 
 describe('acquire never returns an expired lock', () => {
@@ -220,7 +223,7 @@ describe('mutual exclusion', () => {
     expect([lock.isHeld, value]).toEqual([true, expect.any(LockUnavailable)]);
   });
 
-  it("R2: fails when a server's clock jumps under a bare majority, but fencing tokens still increase", async () => {
+  it("R2: is violated if one server's clock jumps and the quorum is a simple majority, but fencing tokens increase", async () => {
     const quorum = await initialisedQuorum(3);
     const lock = await bareMajority(quorum);
     quorum.nodes[0]?.world.step(60_000);

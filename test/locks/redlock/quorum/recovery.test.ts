@@ -39,7 +39,7 @@ function plan(
   return steps.map((step) => Object.values(step).join(' '));
 }
 
-describe('planRecovery', () => {
+describe('planRecovery, which decides how restarted instances rejoin the quorum and with which fencing counter', () => {
   it.each<[string, readonly RecordState[], readonly string[]]>([
     ['does nothing if all instances are healthy', [voting(1), voting(2), voting(3)], []],
     [
@@ -107,16 +107,16 @@ describe('planRecovery', () => {
       [withoutRecord(1_000, 'n'), withoutRecord(), withoutRecord()],
     ],
     ["hasn't been read before", []],
-  ])("doesn't initialise a new quorum if an instance %s", (_, earlier) => {
+  ])("doesn't initialise empty instances as a new quorum if one of them %s", (_, earlier) => {
     expect(plan([withoutRecord(), withoutRecord(), withoutRecord()], { earlier })).toEqual([]);
   });
 
-  it('initialises a new instance that was missed when the others were initialised, with their fencing counter', () => {
+  it("initialises an empty instance that was left out of the quorum's first setup, with the quorum's fencing counter", () => {
     const states = [voting(7, ['a', 'b', 'c']), withoutRecord(1_000, 'x'), withoutRecord(1_000, 'c')];
     expect(plan(states)).toEqual(['1 quarantine 500', '2 bootstrap 7 a,b,c']);
   });
 
-  it("doesn't restore an instance's fencing counter from values that may predate the end of its grace period", () => {
+  it("doesn't restore a fencing counter from counters that may have been read before the grace period ended", () => {
     expect(plan([voting(5), graceEnded(9), voting(6)], { knownEnded: false })).toEqual([]);
   });
 });

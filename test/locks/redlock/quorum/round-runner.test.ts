@@ -74,7 +74,7 @@ function runReducer(asked: readonly number[], replies: readonly (readonly [numbe
 const anyReply = fc.constantFrom('granted 7', 'granted 7', 'granted 7', 'granted 8', 'held 50 7', 'released');
 
 describe('RoundRunner', () => {
-  it('reaches the same state on its vote-counting fast path as the reducer does', async () => {
+  it('decides a vote the same way on its fast path as the general state machine does, for any order of replies', async () => {
     const anyOrder = fc.shuffledSubarray([...Array(INSTANCES).keys()], { minLength: 3 });
     await fc.assert(
       fc.asyncProperty(anyOrder, fc.array(anyReply, { maxLength: INSTANCES }), async (asked, answers) => {

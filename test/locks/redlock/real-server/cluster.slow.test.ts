@@ -116,7 +116,7 @@ describe.skipIf(!clusterAvailable)('a cluster of six nodes (needs redis-server a
     await next.release();
   });
 
-  it("keeps locking other slots when a master dies, and its slots after the replica's grace period", async () => {
+  it("keeps granting locks in other slots when a master dies, and in its slots after the replica's grace period", async () => {
     const locks = ioredis({ ttlMs: 1_500, maxTtlMs: 1_500 });
     const slot = slotOf('lock:{struck}');
     const before = await locks.acquire('struck');

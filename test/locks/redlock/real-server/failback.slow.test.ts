@@ -14,7 +14,7 @@ describe.skipIf(!oracleAvailable)('a master that was replaced and comes back (ne
   it.each([
     ['its own last lock', false],
     ["the other master's last lock", true],
-  ])('grants no lock while %s may be missing from its data', async (_, isUsedMeanwhile) => {
+  ])('grants no lock while %s may have been lost in the failover', async (_, isUsedMeanwhile) => {
     const [first, second] = (await startServers(2, ['--repl-diskless-sync-delay', '0'])) as [
       RedisProcess,
       RedisProcess,

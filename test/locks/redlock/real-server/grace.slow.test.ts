@@ -51,7 +51,7 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     return verdict?.kind === 'quarantined' ? [verdict.why, verdict.leftMs > 10_102] : verdict?.kind;
   }
 
-  it('a restarted master gets the grace period of a restart, and its promoted replica that of a failover', async () => {
+  it('the grace period\'s cause is reported as "restarted" on a restarted master and "promoted" on a promoted replica', async () => {
     const master = await start();
     const replica = await start(['--replicaof', '127.0.0.1', String(master.port)]);
     await until('the replica to follow', async () =>
@@ -125,7 +125,7 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     expect(await graceOf(locksOn(new Redis(master.port)))).toEqual(['promoted', true]);
   });
 
-  it('a server that loads for longer than the grace period still gives holders half of it to reclaim locks', async () => {
+  it('a server whose startup outlasts the grace period still leaves holders half of that period to restore their locks', async () => {
     const server = await start(['--key-load-delay', '300000']);
     const lockOn = () => {
       const redis = new Redis(server.port).on('error', () => {});
@@ -152,7 +152,7 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     expect(await after.redis.hget('lock:record', 'why')).toBe('restarted');
   });
 
-  it('a migrated hash slot is reported as moved rather than restarted', async () => {
+  it('the grace period after a hash slot migration is reported with the cause "moved", not "restarted"', async () => {
     const [{ server: from }, { server: to, bus }] = [await startNode(), await startNode()];
     await from.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
     await from.call('CLUSTER', 'MEET', '127.0.0.1', String(to.port), bus);

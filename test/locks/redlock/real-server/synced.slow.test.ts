@@ -166,7 +166,7 @@ describe.skipIf(!oracleAvailable)('a server with appendfsync always (needs redis
   });
 
   // Clients check the server as soon as they reconnect, so deleting the key after the restart would be too late.
-  it('has a grace period if the key lock:record:memory was deleted before the restart', async () => {
+  it("has a grace period if tidelock's restart detection key, lock:record:memory, was deleted before the restart", async () => {
     const server = await start();
     await use(locksAt(server));
     await until('the client to record that writes are synced', async () =>

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 
-it('a redlock 5 lock on both the old and the new key excludes both old processes and tidelock', async () => {
+it("nested redlock 5 locks on both the plain resource key and tidelock's key block redlock 5 and tidelock callers", async () => {
   const redis = new Redis(new Engine().ioredis());
   const [old, locks] = [new Redlock5([redis], { retryCount: 0 }), new Redlock([redis])];
   const both = await old.acquire(['orders', 'lock:{orders}'], 60_000);

@@ -17,7 +17,10 @@ it.each([
   ['release', '092b82f7752307d0ecd67ea27a43818744054434'],
   ['share', 'c96504d7fb978d9cdaa4139b5d371bd63f794f53'],
   ['want', '3a163e4e7fc8a401cbba3abd5754ea7e4fa0b95e'],
-])('%s.lua is unchanged since its release', (name, sha1) => {
-  const source = frozenSource(name).replaceAll('\r\n', '\n');
-  expect(createHash('sha1').update(source).digest('hex')).toBe(sha1);
-});
+])(
+  'the test copy of %s.lua from tidelock 0.1 still has the SHA-1 that it was released with',
+  (name, sha1) => {
+    const source = frozenSource(name).replaceAll('\r\n', '\n');
+    expect(createHash('sha1').update(source).digest('hex')).toBe(sha1);
+  },
+);

@@ -132,7 +132,7 @@ it.each([
   ['86251ce0', OldDropIn, DropIn, DropInLock],
   ['this version', DropIn, OldDropIn, OldDropInLock],
 ])(
-  'with the redlock-compatible API, a lock held by %s blocks the other version, which can wait for it or release it',
+  'with the redlock-compatible API, a lock held by tidelock (%s) blocks another version, which can await or release it',
   async (_, Holder, Rival, Rebuilt) => {
     const engine = new Engine();
     const [holder, rival] = [new Holder([engine], { db: 2 }), new Rival([engine], { db: 2 })];

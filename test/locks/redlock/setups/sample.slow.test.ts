@@ -13,7 +13,10 @@ const sample = Object.keys(DEPLOYMENTS).flatMap((name) => {
   return working[Math.floor(world.random() * working.length)] ?? [];
 });
 
-describe(`the locks keep their guarantees (seed ${SEED})`, { concurrent: true, timeout: 180_000 }, () => {
+describe(`the locks keep their guarantees in a sample of option and server combinations (seed ${SEED})`, {
+  concurrent: true,
+  timeout: 180_000,
+}, () => {
   for (const setup of [...sample, ...all.filter(refusalOf)]) {
     const missing = missingPrograms(setup);
     it.skipIf(missing.length > 0)(

@@ -21,7 +21,7 @@ it('docs/locks/lock-setups.md is up to date', () => {
   expect(readProjectFile('docs/locks/lock-setups.md'), 'run: npm run docs').toBe(renderLockSetups());
 });
 
-it('docs/locks/lock-internals.md lists every file of the core, which imports no other lock code', () => {
+it('docs/locks/lock-internals.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {
   const page = readProjectFile('docs/locks/lock-internals.md');
   const files = readdirSync(join(ROOT, 'src/locks/redlock/core'));
   expect(files.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);

@@ -128,7 +128,7 @@ describe('the counters', () => {
 describe('telemetry', () => {
   const spans = { span: <T>(_: unknown, run: () => Promise<T>) => run() };
 
-  it("records a release in the caller's async context, even if a timeout decides it", async () => {
+  it("records a release in the caller's AsyncLocalStorage context, even if the release request times out", async () => {
     const caller = new AsyncLocalStorage<string>();
     const { client, nodes, trueClock } = quorumFixture(3);
     const contexts: unknown[] = [];

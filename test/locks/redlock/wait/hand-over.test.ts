@@ -102,7 +102,7 @@ describe.each([1, 3, 5])('on %i servers', (count) => {
   });
 });
 
-it("a restarted server doesn't hand a released lock to a waiter", async () => {
+it("a server that has reloaded its data doesn't pass a released lock directly to a waiting caller", async () => {
   const { trueClock, node, pod } = serviceFixture();
   const lock = await pod().acquire('job');
   let isGranted = false;

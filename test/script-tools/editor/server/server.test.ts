@@ -142,7 +142,7 @@ describe('completion', () => {
       'KEYS',
       'tonumber',
     ],
-  ])('offers the expected items at %s', async (marked, ...expected) => {
+  ])('offers the expected items at the cursor (¦) in %s', async (marked, ...expected) => {
     const labels = (await complete(marked)).map(({ label }) => label);
     expect(labels).toEqual(expect.arrayContaining(expected));
   });
@@ -153,7 +153,7 @@ describe('completion', () => {
     ["redis.call('¦", 'BLPOP'],
     ['-- redis.¦', 'call'],
     ["local s = 'KE¦'", 'KEYS'],
-  ])('at %s does not offer %s', async (marked, unwanted) => {
+  ])('at the cursor (¦) in %s, does not offer %s', async (marked, unwanted) => {
     expect((await complete(marked)).map(({ label }) => label)).not.toContain(unwanted);
   });
 
@@ -297,7 +297,10 @@ describe('go to definition and rename', () => {
     ],
     ['local a = 1 return ¦a', 'end', "'end' is not a valid Lua identifier"],
     ['return re¦dis', 'x', 'only local variables can be renamed'],
-  ])('rejects renaming the name at %s to %s', async (marked, newName, message) => {
-    await expect(editor.ask('textDocument/rename', 'a.lua', marked, { newName })).rejects.toThrow(message);
-  });
+  ])(
+    'rejects renaming the name at the cursor (¦) in %s to %s, and says why',
+    async (marked, newName, message) => {
+      await expect(editor.ask('textDocument/rename', 'a.lua', marked, { newName })).rejects.toThrow(message);
+    },
+  );
 });

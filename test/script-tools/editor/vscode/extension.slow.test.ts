@@ -39,7 +39,7 @@ it('detects whether the installed tidelock supports a subcommand', async () => {
   expect(await hasSubcommand(command.path, 'none')).toBe(false);
 });
 
-it('registers the commands in its manifest, and lists the licences of bundled dependencies', () => {
+it('the extension registers every command in its package.json, and lists the licences of bundled dependencies', () => {
   mkdirSync(join(directory, 'node_modules/vscode'), { recursive: true });
   writeFileSync(join(directory, 'node_modules/vscode/index.js'), VSCODE_STUB);
   const commands = JSON.parse(

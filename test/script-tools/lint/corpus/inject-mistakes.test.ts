@@ -34,7 +34,7 @@ redis.call('SET', KEYS[1], (redis.call('GET', KEYS[2]) or 0) + 1, 'PX', 500)`,
 /** Contains escapes and several literals, and no name that hints at Lua. */
 const PROGRAM = `const TOUCH = 'local left = redis.call(\\'PTTL\\', KEYS[1])\\n' +\n  'return left';`;
 
-describe('the mistake injector', () => {
+describe('the mistake injector, which measures the linter by adding bugs to correct scripts', () => {
   const scripts = LUA.map((text): Script => ({ path: 'own.lua', text }));
 
   it('injects every kind of mistake, and the linter detects each in a Lua file and in a string', async () => {
@@ -51,7 +51,7 @@ describe('the mistake injector', () => {
     expect(trials).toMatchObject([{ form: 'own program', found: [true, true] }]);
   });
 
-  it('does not count a mistake as detected if the given rule reports nothing new', async () => {
+  it('does not count an injected mistake as detected unless the rule expected for it reports a new diagnostic', async () => {
     const kinds = KINDS.filter(({ name }) => name === 'keys').map((kind) => ({
       ...kind,
       rules: ['never-equal'] as const,

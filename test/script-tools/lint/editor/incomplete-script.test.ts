@@ -80,7 +80,7 @@ describe('a quick fix removes its diagnostic', () => {
       "for _, x in redis.call('LRANGE', KEYS[1], 0, 9) do redis.call('DEL', x) end",
       "for _, x in ipairs(redis.call('LRANGE', KEYS[1], 0, 9)) do redis.call('DEL', x) end",
     ],
-  ])('in %s', (source, fixed) => {
+  ])('when applied to the script %s', (source, fixed) => {
     const [diagnostic] = scriptLinter({})(fromText(source));
     const fix = diagnostic?.fix && mapFix(diagnostic.fix, ({ column }) => column - 1);
     const edits = [...(fix?.edits ?? [])].reverse();
@@ -91,7 +91,7 @@ describe('a quick fix removes its diagnostic', () => {
   });
 });
 
-it('analyses a script truncated at any point without crashing, and reports a syntax error alone', () => {
+it('analyses a script truncated at any point without crashing, and reports nothing else beside a syntax error', () => {
   const whole = `-- Takes from a bucket
 local function left(key, most)
   return tonumber(redis.call('GET', key) or most)

@@ -37,11 +37,14 @@ const CASES: readonly (readonly [verdict: 'ok' | 'fails' | 'differs', script: st
   ['fails', 'local goto = 1 return goto'],
 ];
 
-it.each(CASES)("the linter's Lua 5.4 verdict is '%s' for %s", (verdict, script) => {
-  expect(lint(fromText(script)).flatMap(({ inLua54 }) => inLua54?.verdict ?? [])).toEqual(
-    verdict === 'ok' ? [] : [verdict],
-  );
-});
+it.each(CASES)(
+  "the linter's verdict on compatibility with Lua 5.4 is '%s' for the script %s",
+  (verdict, script) => {
+    expect(lint(fromText(script)).flatMap(({ inLua54 }) => inLua54?.verdict ?? [])).toEqual(
+      verdict === 'ok' ? [] : [verdict],
+    );
+  },
+);
 
 it('reports nothing for a target that runs Lua 5.1', () => {
   expect(scriptLinter({ target: 'cluster' })(fromText('return math.max(1, ARGV[1])'))).toEqual([]);
@@ -50,10 +53,13 @@ it('reports nothing for a target that runs Lua 5.1', () => {
 const isInstalled = ['lua5.1', 'lua5.4'].every((name) => runOn(name, 'return 1') === '1');
 
 describe.skipIf(!isInstalled)('the real interpreters (needs lua5.1 and lua5.4)', () => {
-  it.each(CASES)("confirm the verdict '%s' for %s", (verdict, script) => {
-    const [old, current] = [runOn('lua5.1', script), runOn('lua5.4', script)];
-    expect(old).toBeDefined();
-    expect(current === old).toBe(verdict === 'ok');
-    if (verdict === 'fails') expect(current).toBeUndefined();
-  });
+  it.each(CASES)(
+    "give the same result only if the linter's verdict is 'ok': it is '%s' for %s",
+    (verdict, script) => {
+      const [old, current] = [runOn('lua5.1', script), runOn('lua5.4', script)];
+      expect(old).toBeDefined();
+      expect(current === old).toBe(verdict === 'ok');
+      if (verdict === 'fails') expect(current).toBeUndefined();
+    },
+  );
 });

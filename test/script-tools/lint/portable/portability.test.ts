@@ -214,7 +214,7 @@ it.each([
   ["if redis.set_repl then return 1 end\nreturn redis.call('GET', KEYS[1] .. ':a')", ['2 refused-key']],
   ["if redis.sha1hex then\nreturn redis.call('GET', KEYS[1] .. ':a') end", ['2 refused-key']],
 ])(
-  "reports an undeclared key on Dragonfly if a pcall's error is returned, or a feature check doesn't skip it: %s",
+  "still reports an undeclared key on Dragonfly if pcall's error is returned or a guard doesn't skip the call: %s",
   (source, expected) => {
     expect(diagnosticsFor(source, 'dragonfly')).toEqual(expected);
   },
@@ -291,6 +291,6 @@ it.each([
   ['dragonfly', "'VCARD', KEYS[1]"],
   ['garnet', "'HGETDEL', KEYS[1], 'FIELDS', 1, 'a'"],
   ['garnet', "'SPUBLISH', KEYS[1], 'a'"],
-])("reports that %s doesn't support %s", (target, args) => {
+])("reports that the target %s doesn't support redis.call(%s)", (target, args) => {
   expect(lintScript(`return redis.call(${args})`, { target })).toMatchObject([{ rule: 'refused-by-target' }]);
 });

@@ -34,6 +34,9 @@ it.each([
   ["'SORT', KEYS[1], 'BY', KEYS[2], 'LIMIT', 0, 1", false],
   ["'BLPOP', KEYS[1], KEYS[2], unpack(ARGV)", false],
   ["'ZUNIONSTORE', KEYS[1], ARGV[1], KEYS[2]", false],
-])("reports value-in-keys only if KEYS[2] can't be a key name in redis.call(%s): %s", (args, isValue) => {
-  expect(rulesFor(`return redis.call(${args})`).includes('value-in-keys')).toBe(isValue);
-});
+])(
+  "the value-in-keys rule flags KEYS[2] only if it can't be a key name in redis.call(%s) (flagged: %s)",
+  (args, isValue) => {
+    expect(rulesFor(`return redis.call(${args})`).includes('value-in-keys')).toBe(isValue);
+  },
+);

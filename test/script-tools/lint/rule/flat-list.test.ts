@@ -27,7 +27,10 @@ it.each([
     '3:29 type-error',
     "local page = cjson.decode(ARGV[1])\nif type(page) == 'table' then return table.concat(page) end\nredis.call('SREM', KEYS[1], page)",
   ],
-])('reports the mistake but not the fixed script: %s', (_title, wrong, diagnostic, right) => {
-  expect(diagnosticsFor(wrong)).toEqual([diagnostic]);
-  expect(diagnosticsFor(right)).toEqual([]);
-});
+])(
+  'reports an array that is used as a record or as one argument, but not the fixed script: %s',
+  (_title, wrong, diagnostic, right) => {
+    expect(diagnosticsFor(wrong)).toEqual([diagnostic]);
+    expect(diagnosticsFor(right)).toEqual([]);
+  },
+);

@@ -57,7 +57,7 @@ it.each<[LintOptions, string, readonly string[]]>([
   [{ rules: { 'missing-key': 'error' }, ignore: ['missing-field'] }, FIELD, []],
   [{ rules: { 'missing-key': 'error', 'missing-field': 'warning' } }, FIELD, ['warning missing-field']],
 ])(
-  "applies the missing-key rule's setting to hash fields too, unless missing-field has its own: %j, %s",
+  'the missing-field rule inherits the severity of missing-key unless it has its own (options %j, script %s)',
   (options, source, expected) => {
     expect(lintScript(source, options).map(({ severity, rule }) => `${severity} ${rule}`)).toEqual(expected);
   },

@@ -65,11 +65,11 @@ it.each(PERSISTENT)('reports the key without a TTL once in %s', (row) => {
   expect(diagnosticsFor(row)).toEqual([`${row.split('\n').length} persistent-key`]);
 });
 
-it.each(EXPIRING)('reports nothing for %s', (row) => {
+it.each(EXPIRING)('reports nothing for a script that leaves no key without a TTL: %s', (row) => {
   expect(diagnosticsFor(row)).toEqual([]);
 });
 
-it('is off by default, and suggests a fix when enabled', () => {
+it('the persistent-key rule is off by default, and suggests how to add a TTL when enabled', () => {
   const source = script("R('SET', K, 1) R('INCR', KEYS[2])");
   expect(lintScript(source)).toEqual([]);
   expect(lintScript(source, { rules: { 'persistent-key': 'error' } }).map(({ message }) => message)).toEqual([
@@ -78,7 +78,7 @@ it('is off by default, and suggests a fix when enabled', () => {
   ]);
 });
 
-it('is not reported where no-expiry or lost-expiry already applies', () => {
+it('the persistent-key rule stays silent where the no-expiry or lost-expiry rule already reports the key', () => {
   expect(diagnosticsFor("if R('INCR', K) > 10 then return 0 end")).toEqual(['1 no-expiry']);
   expect(diagnosticsFor("R('SETEX', K, 60, 1) R('SET', K, 2)")).toEqual(['1 lost-expiry']);
 });

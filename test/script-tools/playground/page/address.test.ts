@@ -41,7 +41,7 @@ describe('a playground share link', () => {
     ['an unrelated URL fragment', async () => '#top', /broken/],
     ['missing its script', async () => encodeLink({ keys: 'a' } as never), /broken/],
     ['in an unknown encoding', async () => '#7.AAAA', /newer version/],
-  ])('reports a problem when it is %s', async (_title, link, problem) => {
+  ])('returns an error message instead of a state when it is %s', async (_title, link, problem) => {
     expect(await openLink(await link(), SERVERS)).toEqual({ problem: expect.stringMatching(problem) });
   });
 });

@@ -21,7 +21,7 @@ it.each([
   ['Lua for Tarantool', 'return box.space.users:get(KEYS[1])', false],
   ['a script with a local variable named box', 'local box = cjson.decode(ARGV[1])\nreturn box.width', true],
   ['Lua without Redis', 'return 1', false],
-])('decides whether a file is a Redis script: %s', (_title, text, expected) => {
+])('isRedisScript tells Redis scripts from other Lua files: %s', (_title, text, expected) => {
   expect(isRedisScript(text)).toBe(expected);
 });
 
@@ -36,7 +36,7 @@ it.each([
   ['Lua for nginx is not checked', "local redis = require 'resty.redis'\nngx.say(redis.new())", 0],
   ['a Kong plugin is not checked', 'return kong.response.exit(429)', 0],
   ['a script that uses nginx by mistake is checked', "return redis.call('SET', KEYS[1], ngx.now())", 1],
-])('when the user names the file explicitly, %s', (_title, text, errors) => {
+])('when a file is passed to the linter by name, %s', (_title, text, errors) => {
   const { diagnostics } = check({ 'a.lua': text });
   expect(diagnostics.map(({ rule }) => rule)).toEqual([errors === 1 ? 'unknown-global' : 'not-checked']);
 });

@@ -202,7 +202,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
     expect(only(file, await lintIn('.', `./${file}`)), file).toEqual(only(file, found));
 });
 
-it('reports only the selected files', async () => {
+it("reports no problems from files in the project that weren't passed to lintProject", async () => {
   const root = makeProject({
     'a.lua': 'return KEYS[1]',
     'b.lua': THREE_NAMES,
@@ -256,12 +256,15 @@ it.each([
   [`redis.eval(${MOVE}, keys.length, keys)`, undefined],
   [`redis.eval("return redis.call('INCRBY', KEYS[1], tonumber(ARGV[1]) or 1)", 1, key)`, undefined],
   [`redis.defineCommand('put', { numberOfKeys: 1, lua: ${SET} });\nthis.put(key);`, undefined],
-])('checks the keys and arguments of a call against its script: %s', async (source, expected) => {
-  const { diagnostics } = await lintProject(['a.ts'], { contents: { 'a.ts': source } });
-  expect(diagnostics.map(({ message }) => message)).toEqual(
-    expected ? [expect.stringContaining(expected)] : [],
-  );
-});
+])(
+  "reports an application's call only if it passes too few keys or arguments for its script: %s",
+  async (source, expected) => {
+    const { diagnostics } = await lintProject(['a.ts'], { contents: { 'a.ts': source } });
+    expect(diagnostics.map(({ message }) => message)).toEqual(
+      expected ? [expect.stringContaining(expected)] : [],
+    );
+  },
+);
 
 it('checks the keys of a call against the Lua file that it runs', async () => {
   const root = makeProject({

@@ -49,7 +49,7 @@ it("warns about configured directories that don't exist", () => {
   ]);
 });
 
-it('is overridden by command-line options', () => {
+it('command-line options override the settings in tidelock.lint.json', () => {
   write('{ "target": "redis7.0", "rules": { "unused-local": "error", "undeclared-key": "warning" } }');
   expect(
     diagnosticsFor('a.lua', { target: 'redis7.4', globals: ['shared'], ignore: ['unused-local'] }),

@@ -185,7 +185,7 @@ it.each<[string, Files, readonly string[]]>([
     { 'a.tsx': `const View = () => ${jsx};\nconst A = \`return redis.call('GETT')\`;` },
     ['a.tsx:2 unknown-command'],
   ]),
-])('%s', async (_title, files, expected) => {
+])('when linting Lua fragments and templates, %s', async (_title, files, expected) => {
   expect(await check(files)).toEqual(expected);
 });
 

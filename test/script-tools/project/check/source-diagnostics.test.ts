@@ -134,12 +134,12 @@ describe('Lua code that the application inserts into a script at run time', () =
     expect(lint(source)).toEqual({ found: [], unjudged: [expected] });
   });
 
-  it("may declare names, so undeclared names aren't errors", () => {
+  it('may declare variables, so an undeclared variable makes the script "partly checked" instead of being an error', () => {
     const source = "const A = (head) => `\n${head}\nreturn redis.call('GET', key)`;";
     expect(lint(source)).toEqual({ found: [], unjudged: [expect.stringMatching(/^3:26 partly checked/)] });
   });
 
-  it('may complete a variable name without causing an error', () => {
+  it("may be part of a variable's name, as in key followed by an index, without causing an error", () => {
     const source =
       "const A = (i) => `local key${i} = KEYS[1]\nkey${i} = key${i} or 1\nreturn redis.call('GET', key${i})`;";
     expect(lint(source)).toEqual({ found: [], unjudged: [] });
@@ -161,7 +161,7 @@ describe('Lua code that the application inserts into a script at run time', () =
     });
   });
 
-  it("may declare the names used by an appended fragment, so they aren't errors", () => {
+  it("may declare the variables that a fragment pushed onto an array uses, so they aren't reported as undefined", () => {
     expect(lint("parts.push(`redis.call('DEL', key)`);")).toEqual({
       found: [],
       unjudged: [expect.stringMatching(/^1:31 .* gets key from/)],
@@ -236,7 +236,7 @@ it('reports an undefined variable in a string passed to evalWrite(), even if ano
   expect(lint(call('remember')).found).toEqual([]);
 });
 
-it('searches a file that imports a script fragment, but not one that imports a same-named module', () => {
+it('finds a script in a file that imports a Lua fragment, but not in one that imports another module of that name', () => {
   const user = "import { READ } from './types.js';\nexport const whole = READ + ' return nothing';";
   const files = new Map([
     ['queue/types.ts', `export const READ = "local count = redis.call('GET', KEYS[1])";`],

@@ -66,7 +66,7 @@ describe('evaluates a script built from', () => {
       `run("return redis.call('G%X%T', K%X%YS[1])".replace(/%X%/g, 'E'));`,
     ],
     ['a satisfies expression', `const a = \`return ${CALL}\` satisfies string;`],
-  ])('%s', (_title, program) => {
+  ])('JavaScript code with %s', (_title, program) => {
     expect(extractScripts(program)).toEqual([`return ${CALL}`]);
   });
 
@@ -120,7 +120,7 @@ describe('evaluates a script built from', () => {
       'part.ts',
       `export const CALL = "${CALL}";`,
     ],
-  ])('another file: %s', (_title, program, name, text) => {
+  ])('a constant imported from another file: %s', (_title, program, name, text) => {
     expect(extractScripts(program, { [name]: text })).toEqual([`return ${CALL}`]);
   });
 });
@@ -172,7 +172,7 @@ describe('constant evaluation', () => {
   });
 });
 
-it('evaluates a negative number', () => {
+it('substitutes a negative number constant that is interpolated into a script', () => {
   expect(extractScripts('const none = -1; run(`redis.call(${none})`);')).toEqual(['redis.call(-1)']);
 });
 

@@ -70,6 +70,6 @@ it.each([
   "const S = «'a'».toUpperCase();",
   "const S = minify(«'a'»);",
   "const S = dedent«'a'»;",
-])('returns no exact source for %s', (source) => {
+])("doesn't claim to know a script's exact text when it is built by %s", (source) => {
   expect(exactText(source)).toBeUndefined();
 });

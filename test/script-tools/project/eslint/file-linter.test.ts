@@ -24,7 +24,7 @@ it('lints an included file as part of the script that includes it', () => {
   ]);
 });
 
-it('only treats a script as a fragment if the project has code that may load it', () => {
+it('reports unknown globals in a Lua file, unless application code may prepend other Lua that declares them', () => {
   const script = "return redis.call('SET', KEYS[1], amount + limit + window)";
   expect(messages(new FileLinter(), 'a.lua', script)).toEqual(
     Array(3).fill(expect.stringContaining('(unknown-global)')),

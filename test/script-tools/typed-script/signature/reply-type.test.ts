@@ -156,7 +156,7 @@ it.each<[type: string, source: string, ...calls: (readonly string[])[]]>([
     "redis.call('SET', KEYS[1], 7) local n = tonumber(redis.call('GET', KEYS[1])) if n < 5 then return 0 end return {n, 1}",
     [],
   ],
-])('infers %s for %s', (type, source, ...calls) => {
+])('infers the TypeScript reply type %s for the script %s', (type, source, ...calls) => {
   const { reply } = read(fromText(source)) ?? {};
   expect(reply).toBe(type);
   for (const args of calls) {

@@ -33,7 +33,7 @@ const CONTENDED = planOf({ clients: 2, workload: { rounds: 5, extends: 0.5 } });
 
 describe.each(LIBRARIES.map(({ name }) => name))('%s', (name) => {
   it.each(LEVELS)(
-    'acquires, extends and releases a lock deterministically when there are no faults (%s level)',
+    'acquires, extends and releases a lock deterministically without faults (simulated at the %s level)',
     async (level) => {
       const history = await runLibrary(name, level, CONTENDED);
       expect(judge(history).violations).toEqual([]);

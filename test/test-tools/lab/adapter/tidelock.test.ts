@@ -7,7 +7,10 @@ describe('tidelockAdapter', () => {
     ['lock:{r1}', 'abc-1|17', { resource: 'r1', holder: 'abc-1' }],
     ['lock:token:{r1}', '17', undefined],
     ['lock:gone:{r1}:abc-1', '', undefined],
-  ])('readLock parses the key %s, or ignores it if it is not a lock', (key, value, lock) => {
-    expect(tidelockAdapter().readLock(key, value)).toEqual(lock);
-  });
+  ])(
+    "readLock returns the resource and holder for the key %s, or undefined if it is not a lock's key",
+    (key, value, lock) => {
+      expect(tidelockAdapter().readLock(key, value)).toEqual(lock);
+    },
+  );
 });

@@ -232,26 +232,29 @@ const REFERENCE_CHECKS: Readonly<Partial<Record<PromiseName, ReferenceCheck>>> =
 };
 
 describe('each checker agrees with a brute-force definition of its guarantee', () => {
-  it.each(Object.entries(REFERENCE_CHECKS))('%s', (promise, isBroken) => {
-    const checker = CHECKERS.find((one) => one.promise === promise);
-    let broken = 0;
-    fc.assert(
-      fc.property(historyArbitrary, (history) => {
-        const asks = history.events.filter(
-          (event): event is LockTimeline['asks'] => event.kind === 'acquire',
-        );
-        const expected = isBroken(
-          asks.map((one) => buildTimeline(one, history.events)),
-          history,
-        );
-        if (expected) broken++;
-        const facts = readFacts(history);
-        const found = checker?.isMade(facts) ? [...checker.find(facts)] : [];
-        expect(found.length > 0, found[0]?.sentence).toBe(expected);
-      }),
-      { numRuns: RUNS, seed: 20261126 },
-    );
-    expect(broken, 'the histories break the promise now and then').toBeGreaterThan(RUNS / 200);
-    expect(broken).toBeLessThan(RUNS);
-  });
+  it.each(Object.entries(REFERENCE_CHECKS))(
+    'on random histories, for the %s guarantee',
+    (promise, isBroken) => {
+      const checker = CHECKERS.find((one) => one.promise === promise);
+      let broken = 0;
+      fc.assert(
+        fc.property(historyArbitrary, (history) => {
+          const asks = history.events.filter(
+            (event): event is LockTimeline['asks'] => event.kind === 'acquire',
+          );
+          const expected = isBroken(
+            asks.map((one) => buildTimeline(one, history.events)),
+            history,
+          );
+          if (expected) broken++;
+          const facts = readFacts(history);
+          const found = checker?.isMade(facts) ? [...checker.find(facts)] : [];
+          expect(found.length > 0, found[0]?.sentence).toBe(expected);
+        }),
+        { numRuns: RUNS, seed: 20261126 },
+      );
+      expect(broken, 'the histories break the promise now and then').toBeGreaterThan(RUNS / 200);
+      expect(broken).toBeLessThan(RUNS);
+    },
+  );
 });

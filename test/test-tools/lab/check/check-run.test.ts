@@ -108,7 +108,7 @@ const ROWS: readonly Row[] = [
 
 describe('two simultaneous lock holders', () => {
   it.each(ROWS.map(([title, faults, broken, assumptions]) => ({ title, faults, broken, assumptions })))(
-    "are attributed to the faults that exceed the library's assumptions, or else reported as a bug, after $title",
+    "are blamed on any faults beyond the library's declared limits, and otherwise reported as a bug: $title",
     ({ faults, broken, assumptions }) => {
       const history = script([...twoHolders, ...faults, end(150 * MS)], {
         promises,
@@ -139,8 +139,8 @@ describe('two simultaneous lock holders', () => {
   });
 });
 
-describe('an orphaned lock key', () => {
-  it('is excused by a network partition, but an acquire call that never settles is not', () => {
+describe('a lock key that is left in Redis without a holder', () => {
+  it('is not counted as a bug after a network partition, but an acquire call that never settles is', () => {
     const events = [
       a.acquire(0),
       { kind: 'partition', at: 5, ...link, way: 'both' } as const,
@@ -157,7 +157,7 @@ describe('an orphaned lock key', () => {
 });
 
 describe('a fencing token that decreases', () => {
-  it('is excused if a server lost its data at any earlier time', () => {
+  it('is not counted as a bug if a server lost its data at any earlier time', () => {
     const events = [
       loseData('i1', 1, []),
       a.acquire(10),
@@ -215,7 +215,7 @@ describe('a lock whose keys are lost before its deadline', () => {
     [2, 1, 1],
     [2, 2, 0],
   ])(
-    'with data loss on %i instances and %i allowed, violates the deadline guarantee %i times',
+    'with data loss on %i instances where %i is tolerated, violates the `deadline` guarantee %i times',
     (count, amnesia, times) => {
       const history = script([...events, ...forgotten.slice(0, count)], {
         promises,

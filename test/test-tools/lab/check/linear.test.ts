@@ -60,7 +60,7 @@ describe('linearizability of a mutex', () => {
     expect(linearize(steps(...many.flat()), 8).kind).toBe('unknown');
   });
 
-  it('reports the grant at which no valid ordering remains', () => {
+  it('reports the first lock grant that no valid ordering of the operations can explain', () => {
     const found = linearize(steps(a.acquire(0), a.granted(1, 5), b.acquire(2), b.granted(3, 9)));
     expect(found).toMatchObject({ kind: 'illegal', step: { hold: { name: 'b/2' } } });
   });

@@ -38,7 +38,7 @@ describe('a simulated Redis instance', () => {
     ['all', 'nothing', ['old', 'young']],
     ['all keys except the most recently written', { lastUs: 500_000 }, ['old']],
     ['nothing', 'all', []],
-  ])('restarts after a crash with the expected keys: %s', async (_, loss, keys) => {
+  ])('restarts after a crash with these keys remaining: %s', async (_, loss, keys) => {
     const { server, set, wait } = setUp();
     set('old');
     await wait(1_000);
@@ -69,7 +69,7 @@ describe('a simulated Redis instance', () => {
     expect(server.engine?.core.identity.runId).not.toBe(before);
   });
 
-  it("records a key's owner, its expiry time and its expiry", async () => {
+  it('records in the history when a key is set, with its owner and expiry time, and when it expires', async () => {
     const { set, wait, history } = setUp();
     set('a', 'PX', 100);
     await wait(500);

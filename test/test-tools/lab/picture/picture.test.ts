@@ -115,7 +115,7 @@ describe('the rendered picture of a run', () => {
       [499, 500],
       [500 - BADGE_SPACING, 500],
     ],
-  ])('spreads out overlapping badges from %j to %j', (wanted, placed) =>
+  ])('moves overlapping markers apart, from the positions %j to %j', (wanted, placed) =>
     expect(spreadOut(wanted, 500)).toEqual(placed),
   );
 });

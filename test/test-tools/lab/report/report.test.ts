@@ -70,7 +70,7 @@ const FIVE = [
   tallyOf('humble', ['unpromised']),
 ];
 
-describe('Tally', () => {
+describe('Tally, which sums up the results of many simulated runs', () => {
   it('counts runs, acquisitions and simulated time', () =>
     expect(FIVE[1]).toMatchObject({ runs: 5, acquisitions: 5, simulatedUs: 45 }));
 
@@ -89,7 +89,7 @@ describe('Tally', () => {
   it('lists each broken assumption once', () =>
     expect(FIVE[2]?.promises[0]?.first).toMatchObject({ verdict: 'outside', broken: ['clockStepUs'] }));
 
-  it('accepts the verdict that the checkers return for a real history', () => {
+  it('counts a real run with two simultaneous holders as a violation of mutual exclusion', () => {
     const tally = new Tally('x');
     const run = twoHolders();
     tally.add(run, judge(run));
@@ -129,7 +129,7 @@ Violated: a bug, because all assumptions held. Excused: violated only after an a
 });
 
 describe('the JUnit report', () => {
-  it('fails a test case for a bug, skips inapplicable guarantees, and prints excused violations', () => {
+  it('fails a test case for a bug, skips inapplicable guarantees, and only prints violations caused by excessive faults', () => {
     const xml = reportJunit(FIVE);
     expect(xml).toContain(
       '<testsuite name="bad" tests="1" failures="1" errors="0" skipped="0" time="0.000">',

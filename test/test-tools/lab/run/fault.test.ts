@@ -33,7 +33,7 @@ describe('an instance that restarts from an older snapshot', () => {
     expect(owners(events.slice(0, place))).toContain((revived as EventOf<'key-granted'>).owner);
   });
 
-  it('also loses the share of keys given by `losesShare`', async () => {
+  it("also loses the fraction of the snapshot's keys that `losesShare` specifies", async () => {
     const events = await eventsOf({ ...calm, faults: [{ ...fault, agoMs: 60, losesShare: 1 }] });
     const [back] = eventsOfKind(events, 'back');
     expect(

@@ -87,7 +87,7 @@ describe('a lock library that is tested in the simulator', () => {
     },
   );
 
-  it.each(['mjs', 'ts'] as const)('can be a .%s file', async (ending) => {
+  it.each(['mjs', 'ts'] as const)('loads and runs without problems from a .%s file', async (ending) => {
     const { said, violations } = await runAndCollectProblems("await clients[0].set('k', Date.now())", {
       ending,
     });

@@ -53,7 +53,7 @@ describe('a simulated run', () => {
     expect(new Set(grants).size).toBeGreaterThan(1);
   });
 
-  it('lets every client finish its rounds once the faults are healed', async () => {
+  it('lets every client make all its planned acquire calls, even if a partition was planned to last a day', async () => {
     const forever: Fault = {
       kind: 'partition',
       client: 'c1',
@@ -162,7 +162,7 @@ describe("tidelock's locks", () => {
       'amnesia',
     ],
   ])(
-    'have violations that are attributed to a fault beyond the declared limits when %s',
+    'have their violations blamed on a fault beyond the declared limits, not on a bug, when %s',
     async (_, plan, assumption) => {
       const broken = new Set<string>();
       for (let seed = 1; seed <= 3; seed++) {

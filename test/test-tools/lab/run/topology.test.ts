@@ -67,7 +67,7 @@ describe('a failover to a replica that is missing the latest writes', () => {
     expect(hashHistory(second)).toBe(hashHistory(first));
   });
 
-  it('is checked on a single server only if the plan asks for the failover guarantee', async () => {
+  it('counts as a bug on a single server only if the plan requires locks to survive failovers', async () => {
     expect(outcomeOf(await runAtPortLevel(plainLock(), {}))).toBe('unpromised');
     expect(outcomeOf(await runAtPortLevel(plainLock(), { promises: { failovers: 1 } }))).toBe('inside');
   });
@@ -105,7 +105,7 @@ describe('the master of a replicated instance', () => {
     ]);
   });
 
-  it("can't be isolated unless it has replicas, or be in a cluster unless sockets are simulated", async () => {
+  it('can only be isolated in a Sentinel or cluster topology, and a cluster requires socket-level simulation', async () => {
     const faults = [{ kind: 'isolate', node: 'i1', atMs: 20, forMs: 1_000 }] as const;
     await expect(runAtPortLevel(plainLock(), { faults })).rejects.toThrow(
       'The isolate fault requires the sentinel or cluster topology',

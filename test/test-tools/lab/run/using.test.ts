@@ -67,7 +67,7 @@ describe('a callback passed to using()', () => {
     expect(seen).not.toContain('enter');
   });
 
-  it('is reported as `lost-error` if its error does not reach the caller', async () => {
+  it("is recorded as a `lost-error` event if the library replaces the callback's error with its own", async () => {
     const aborted = AbortSignal.abort(new Error('lost'));
     const adapter = withCustomUsing(async (callback) => {
       await callback({ signal: aborted }).catch(() => {});

@@ -74,7 +74,7 @@ describe('a randomly generated fault plan', () => {
     );
   });
 
-  it('uses only the client behaviours and guarantee limits that the options specify', () => {
+  it('uses only the client behaviours (such as extending) and the guarantee thresholds that the options specify', () => {
     const changes = { habits: ['extends'], promises: { orphanUs: 7 } } as const;
     const plans = fc.sample(planArbitrary(fc, changes), { seed: 1, numRuns: 100 });
     const habits = plans.map(({ workload }) => [workload.extends > 0, workload.abandons > 0]);
@@ -92,7 +92,7 @@ describe('a randomly generated fault plan', () => {
     ['delayUs', (fault) => fault.kind === 'partition' && exceedsAssumptions(fault)],
   ];
   for (const [name, isBeyond] of beyond)
-    it(`exceeds the ${name} assumption when \`beyond\` lists it`, () => {
+    it(`includes faults beyond the declared ${name} limit when the \`beyond\` option lists it`, () => {
       const plans = fc.sample(planArbitrary(fc, { beyond: [name] }), { seed: 1, numRuns: 300 });
       expect(plans.some(({ faults }) => faults.some(isBeyond))).toBe(true);
     });

@@ -23,7 +23,7 @@ function forged(content: unknown): string {
 }
 
 describe('a replay token', () => {
-  it('round-trips the library, level, seed and plan', () => {
+  it('decodes to the same library, simulation level, seed and fault plan that were encoded', () => {
     fc.assert(
       fc.property(plans, fc.maxSafeInteger(), fc.constantFrom('port', 'socket'), (plan, seed, level) => {
         const replay = { library: 'redlock@5', level, seed, plan } as const;

@@ -69,7 +69,7 @@ describe('the text narrative of a run', () => {
     expect(text).not.toContain('SET orders');
   });
 
-  it('names the broken assumption that excuses a violation', () => {
+  it("names the assumption that a fault exceeded when a violation is not the library's bug", () => {
     const [violation] = verdict.violations;
     const broken = [{ assumption: 'pauseUs', atUs: 1, untilUs: 2, sentence: 'a stood still.' }] as const;
     if (violation === undefined) throw new Error('the example is broken');

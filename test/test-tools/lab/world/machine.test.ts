@@ -58,7 +58,7 @@ describe('a simulated machine', () => {
     expect(machine.nowMs()).toBe(996_000);
   });
 
-  it('runs nothing after it is killed, and its successor inherits its clocks', async () => {
+  it('runs no more timers or messages after it is killed, and the machine that replaces it keeps its clock drift', async () => {
     const { timeline, machine, seen, note } = setUp(-100_000);
     machine.setTimer(note('timer'), 100);
     machine.after(100_000, note('message'));
@@ -69,7 +69,7 @@ describe('a simulated machine', () => {
   });
 
   it.each([true, false])(
-    'drains all microtasks and nextTick callbacks before the next event (onLoop: %s)',
+    'runs all microtasks and nextTick callbacks before the next event (run on the real event loop: %s)',
     async (onLoop) => {
       const { timeline, machine, seen, note } = setUp();
       machine.after(1, () => {

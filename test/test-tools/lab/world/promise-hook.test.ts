@@ -57,7 +57,7 @@ it('does not call async hooks for the promises of a simulated process', async ()
   expect(promises).toBeLessThan(100);
 });
 
-it('preserves the AsyncLocalStorage context of a host that awaits a simulation', async () => {
+it('preserves the AsyncLocalStorage context of the real code that awaits a simulation', async () => {
   const storage = new AsyncLocalStorage<string>();
   const seen = await storage.run('host', async () => {
     await run(AWAITS);

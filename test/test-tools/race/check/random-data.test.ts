@@ -11,7 +11,7 @@ it.each<[string, (count: string | null) => string]>([
     (seat) => Buffer.from(JSON.stringify({ seat, id: randomUUID() })).toString('base64url'),
   ],
 ])(
-  'explore() finds that two callers get the same counter value, even next to random data in %s',
+  'explore() finds that two callers get the same counter value, even if it is mixed with random data in %s',
   async (_, format) => {
     const next = async (redis: Redis) => {
       await redis.incr('count');

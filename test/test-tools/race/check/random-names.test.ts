@@ -70,7 +70,7 @@ it("doesn't mistake an ordinary value for a random ID of the same length", async
   );
 });
 
-it('finds a lost update of random amounts', async () => {
+it('finds a lost update even if the callers add random amounts', async () => {
   const add = async (redis: Redis) => {
     await redis.set('total', Number(await redis.get('total')) + Math.random() * 1e9);
   };
@@ -90,18 +90,21 @@ it.each<readonly [string, (redis: Redis) => Promise<unknown>]>([
   ['seconds', (redis) => redis.rpush('log', Math.floor(Date.now() / 1000))],
   ['an ISO string', (redis) => redis.rpush('log', JSON.stringify({ at: new Date() }))],
   ['the ID of a stream entry', (redis) => redis.xadd('log', '*', 'event', 'paid')],
-])('ignores the later timestamp written by a caller that had to wait, as %s', async (_, log) => {
-  const locked = async (redis: Redis) => {
-    while (!(await redis.set('lock', 1, 'NX'))) await sleep(1_500);
-    await log(redis);
-    await redis.del('lock');
-  };
-  expect(await explore({ clients: [locked, locked], sharesMemory: false })).toMatchObject({
-    isComplete: true,
-  });
-});
+])(
+  'reports no race if a timestamp differs only because a caller had to wait for a lock, when written as %s',
+  async (_, log) => {
+    const locked = async (redis: Redis) => {
+      while (!(await redis.set('lock', 1, 'NX'))) await sleep(1_500);
+      await log(redis);
+      await redis.del('lock');
+    };
+    expect(await explore({ clients: [locked, locked], sharesMemory: false })).toMatchObject({
+      isComplete: true,
+    });
+  },
+);
 
-it('still finds a race on timestamps that are application data', async () => {
+it('still finds a race in which an older timestamp overwrites a newer one', async () => {
   const see = (offsetMs: number) => async (redis: Redis) => {
     const [at, latest] = [Date.now() + offsetMs, Number(await redis.get('latest'))];
     await sleep(50);

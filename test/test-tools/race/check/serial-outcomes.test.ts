@@ -81,7 +81,7 @@ describe('an outcome that may be either a race or harmless', () => {
     ["refused: (result) => result?.message === 'locked'", twice(withLock(fail))],
     ["cacheKeys: ['cache']", cache],
   ])(
-    'causes a warning until the test adds the option that the warning suggests, %s',
+    'causes a warning until the test adds the option that the warning suggests: %s',
     async (line, options) => {
       const warning = await warningOf({ ...options, sharesMemory: false });
       expect(warning).toMatch(/may have found a race.* one at a time.*\n\n.*serial-outcomes.test.ts:\d+/s);
@@ -185,7 +185,7 @@ describe('a counter that is read with a separate GET after INCR', () => {
     );
   });
 
-  it('is ignored in a header that differs on every run anyway', async () => {
+  it('is not reported if it is returned in a header whose value differs on every run anyway', async () => {
     let requests = 0;
     const options = sending((id) => new Response(null, { headers: { 'x-request': `${id}/${requests++}` } }));
     expect(await explore(options)).toMatchObject({ isComplete: true });
@@ -242,7 +242,7 @@ class Secretive {
 it.each<readonly [string, () => unknown]>([
   ['a function', () => () => {}],
   ['an instance of Secretive', () => ({ inner: new Secretive() })],
-])('warns that it cannot compare %s', async (name, result) => {
+])('explore() warns that it cannot compare results if a caller returns %s', async (name, result) => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const check = checkThenSet(result, result);
@@ -250,7 +250,7 @@ it.each<readonly [string, () => unknown]>([
   expect(warn.mock.lastCall?.[0]).toContain(`caller a returns ${name}, which can't be compared`);
 });
 
-it('compares outcomes that contain IDs from the real, unpatched random generator', async () => {
+it('tells racy from correct callers whose results contain IDs from the real, unseeded random generator', async () => {
   const { randomUUID } = nodeCrypto;
   const claim = async (redis: Redis) => {
     const name = randomUUID();
@@ -276,7 +276,7 @@ it('reports a TypeError that only an interleaving causes', async () => {
   );
 });
 
-it("explore() reports no race for an outcome that a late reply in one caller's `Promise.all` can also produce", async () => {
+it('explore() reports no race if a serial execution with reordered `Promise.all` replies gives the same outcome', async () => {
   let stock = 0;
   const store = { get: async () => stock, set: async (value: number) => void (stock = value) };
   const readAndWrite = async () => {

@@ -82,7 +82,7 @@ for (const [name, open] of Object.entries(DRIVERS))
       return query('INSERT INTO orders (item) VALUES (1) RETURNING at');
     };
 
-    it('finds overselling, and restores the rows and sequences', async () => {
+    it('explore() finds a race that oversells stock in SQL, and restores the rows and sequences afterwards', async () => {
       const dump = () =>
         db.query(
           'SELECT items::text, (SELECT count(*) FROM orders), (SELECT is_called FROM orders_id_seq) FROM items ORDER BY id',
@@ -98,7 +98,7 @@ for (const [name, open] of Object.entries(DRIVERS))
     });
 
     it.each([[[]], [['crash']]] as const)(
-      'finds no race in code that locks the row, with the faults %j',
+      'finds no race in code that locks the database row first, with the injected faults %j',
       async (faults) => {
         const locked = () => db.transaction((query) => buy(query, 'FOR UPDATE'));
         expect(await explore({ ...OPTIONS, faults, clients: [locked, locked] })).toMatchObject({
@@ -138,7 +138,7 @@ for (const [name, open] of Object.entries(DRIVERS))
       },
     );
 
-    it('throws if a table is missing, even though `finally` passes', async () => {
+    it('explore() throws if the callers always fail because a table is missing, even if the `finally` check passes', async () => {
       const book = () => db.query('INSERT INTO bookings VALUES (1)').catch(() => ({ status: 500 }));
       await expect(explore({ clients: [book, book], finally: () => true })).rejects.toThrow(
         /^Caller a fails in every serial execution/,
@@ -157,7 +157,7 @@ for (const [name, open] of Object.entries(DRIVERS))
       ['valid for an hour', 3_600_000, 'at > now()'],
       ['due at once', 0, 'at <= now()'],
     ])(
-      "keeps the application's clock consistent with the database's for a row that is %s",
+      "finds a race on a row that is %s, keeping the callers' clock consistent with SQL's now()",
       async (_, offsetMs, isValid) => {
         const setup = () =>
           db.query(`INSERT INTO orders (at) VALUES ('${new Date(Date.now() + offsetMs).toISOString()}')`);
@@ -180,7 +180,7 @@ for (const [name, open] of Object.entries(DRIVERS))
       ]);
     });
 
-    it('refuses to restore a large table', async () => {
+    it('restoreDatabase throws for a table with more than 2,000 rows, and leaves the data unchanged', async () => {
       await db.query('INSERT INTO items (n) SELECT generate_series(1, 2000)');
       await expect(explore({ ...OPTIONS, clients: [() => buy(db.query)] })).rejects.toThrow(
         'items has more than 2000 rows',
@@ -190,7 +190,7 @@ for (const [name, open] of Object.entries(DRIVERS))
 
     if (name === 'PGlite') return;
 
-    it('restores the original rows if two clients use the database', async () => {
+    it('restoreDatabase restores the original rows if the callers use two separate database clients', async () => {
       const second = open();
       onTestFinished(async () => void (await second.close()));
       const add =
@@ -213,7 +213,7 @@ for (const [name, open] of Object.entries(DRIVERS))
       );
     });
 
-    it('finds a late reply that fills an in-memory cache with a stale value', async () => {
+    it('finds a race in which a late SELECT reply fills an in-memory cache with a stale value', async () => {
       let cached: number | undefined;
       const read = async () => void (cached = await stock());
       const write = async () => void [await db.query('UPDATE items SET n = 5'), (cached = undefined)];
@@ -227,7 +227,7 @@ for (const [name, open] of Object.entries(DRIVERS))
   });
 
 // PGlite has one connection, so an open transaction blocks every other query.
-describe('a database in `steps`', () => {
+describe("a database client that is passed in explore()'s `steps` option", () => {
   beforeAll(() => pglite.exec('CREATE TABLE stock (units int)'));
   type Queries = Pick<PGlite, 'query'>;
 
@@ -250,7 +250,7 @@ describe('a database in `steps`', () => {
     expect(message).toContain('UPDATE stock SET units = $1 [4] → 1 row');
   });
 
-  it('continues the search while a transaction blocks the other caller', async () => {
+  it("completes the search although one caller's transaction blocks the other caller", async () => {
     const exploration = await explore({ ...options, clients: [inTransaction, inTransaction] });
     expect(exploration).toMatchObject({ isComplete: true });
     expect(exploration.tried).toBeGreaterThan(4);

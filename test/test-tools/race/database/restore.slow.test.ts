@@ -143,12 +143,12 @@ for (const [name, open, isAvailable] of [
       return { clients: [buy, buy], sharesMemory: false };
     };
 
-    it('finds overselling, and restores the data exactly', async () => {
+    it('explore() finds a race that oversells stock, and restoreDatabase restores the data exactly afterwards', async () => {
       await expect(explore({ ...buying(false), restoreDatabase: true })).rejects.toBeInstanceOf(RaceFound);
       expect(await shop.dump()).toEqual(before);
     });
 
-    it('starts every schedule of correct code from the same data', async () => {
+    it('restoreDatabase starts every schedule from the same data when the code has no race', async () => {
       const dumps: unknown[] = [];
       const setup = async () => dumps.push(await shop.dump());
       const { isComplete, tried } = await explore({ ...buying(true), restoreDatabase: true, setup });
@@ -156,7 +156,7 @@ for (const [name, open, isAvailable] of [
       expect([...dumps, await shop.dump()]).toEqual(Array(tried + 1).fill(before));
     });
 
-    it('restores the data if `finally` throws', async () => {
+    it('restoreDatabase restores the data even if the `finally` check throws', async () => {
       const exploration = explore({
         ...buying(true),
         restoreDatabase: true,
@@ -174,7 +174,7 @@ for (const [name, open, isAvailable] of [
 
     if (name === 'MongoDB') return;
 
-    it('refuses to restore tables with triggers', async () => {
+    it('restoreDatabase refuses to restore tables that have triggers', async () => {
       await shop.addTrigger?.();
       await expect(explore({ ...buying(false), restoreDatabase: true })).rejects.toThrow(
         'would fire the trigger audit',

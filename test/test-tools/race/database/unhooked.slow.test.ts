@@ -46,10 +46,13 @@ it.each([
   ['mongodb', 'lib/operations/execute_operation.js', 'exports.execute = () => {}'],
   ['better-sqlite3', 'lib/index.js', 'module.exports = class { query() {} }'],
   ['sqlite3', 'lib/sqlite3.js', 'exports.Connection = class {}'],
-])('warns about a version of %s whose methods have changed', async (name, file, source) => {
-  require(install(`${name}/${file}`, source));
-  expect(await warningOf(callersDoing(() => {}))).toContain(`doesn't support this version of ${name},`);
-});
+])(
+  "explore() warns that it doesn't support a version of the driver %s whose internal methods have changed",
+  async (name, file, source) => {
+    require(install(`${name}/${file}`, source));
+    expect(await warningOf(callersDoing(() => {}))).toContain(`doesn't support this version of ${name},`);
+  },
+);
 
 it.each(['sql.js/dist/main.js', 'better-sqlite3/dist/main.js', 'libsql/dist/main.js'])(
   "explore() warns that it can't see the queries of %s once the callers load that file",
@@ -72,7 +75,7 @@ it('explore() warns about an unsupported database driver only if the callers use
   );
 });
 
-it('warns about sql.js only if the callers use it outside `steps`', async () => {
+it("explore() warns about sql.js queries only if they aren't made through an object in the `steps` option", async () => {
   const db = new (await require('sql.js')()).Database();
   const statement = db.prepare('SELECT 1');
   const store = { count: async () => db.exec('SELECT 1') };

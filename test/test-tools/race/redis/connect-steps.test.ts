@@ -47,7 +47,7 @@ describe.each<readonly [string, () => Client]>([
     expect(await explore({ setup, clients: [fixed, fixed] })).toMatchObject({ isComplete: true });
   });
 
-  it('still replays a schedule recorded before connect() counted as a step', async () => {
+  it("still replays a schedule from an earlier version, which didn't treat connect() as a scheduled step", async () => {
     expect(await explore({ setup, clients: [racy, racy], schedule: 'ab' })).toMatchObject({
       isComplete: true,
     });

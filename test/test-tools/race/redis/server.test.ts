@@ -11,11 +11,14 @@ it.each<[string, (redis: Redis) => Promise<unknown>]>([
   ['DBSIZE', (redis) => redis.dbsize()],
   ['FLUSHALL', (redis) => redis.flushall()],
   ['SWAPDB', (redis) => redis.swapdb(0, 1)],
-])('explores callers that use %s, which touches all keys', async (_, clear) => {
-  expect(await explore({ setup, clients: [clear, (redis: Redis) => redis.get('page:1')] })).toMatchObject({
-    isComplete: true,
-  });
-});
+])(
+  'explore() completes without reporting a race when a caller uses %s, which touches all keys',
+  async (_, clear) => {
+    expect(await explore({ setup, clients: [clear, (redis: Redis) => redis.get('page:1')] })).toMatchObject({
+      isComplete: true,
+    });
+  },
+);
 
 it('finds a race between KEYS and a caller that adds keys', async () => {
   const clear = async (redis: Redis) => redis.del(...(await redis.keys('page:*')));

@@ -145,7 +145,7 @@ it('finds a race caused by callers using WATCH on a shared connection', async ()
   expect(message).toContain('MULTI SET total 1 EXEC → [OK]');
 });
 
-it('injects faults into a shared client', async () => {
+it('finds bugs by injecting lost replies and crashes into a client that the callers share', async () => {
   const client = new Redis(url).on('error', () => {});
   onTestFinished(() => client.disconnect());
   const count = async () => void (await client.incr('count'));
@@ -161,7 +161,7 @@ it('injects faults into a shared client', async () => {
   expect(await messageOf(exploration)).toContain(replayPrefix('aa!b'));
 });
 
-it('passes callers clients that are already connected', async () => {
+it('connects each client before passing it to a caller, so that enableOfflineQueue: false works', async () => {
   const client = () => new Redis({ enableOfflineQueue: false });
   const count = (redis: Redis) => redis.incr('count');
   expect(await explore({ client, clients: [count, count] })).toMatchObject({ isComplete: true });

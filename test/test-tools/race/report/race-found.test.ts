@@ -94,7 +94,10 @@ it('shows Lua scripts by name instead of by source', async () => {
   expect(message).toContain('EVAL <write-total> total 1 → nil');
 });
 
-it.each([{ schedule: 'abba' }, { order: 'abba' }])('RaceFound can be constructed with %j', (replay) => {
-  const found = new RaceFound('Race', { ...replay, tried: 1, cause: undefined, draw: () => '<svg/>' });
-  expect([found.schedule, found.order]).toEqual(['abba', 'abba']);
-});
+it.each([{ schedule: 'abba' }, { order: 'abba' }])(
+  'the RaceFound error exposes its schedule as both `schedule` and `order` when constructed with %j',
+  (replay) => {
+    const found = new RaceFound('Race', { ...replay, tried: 1, cause: undefined, draw: () => '<svg/>' });
+    expect([found.schedule, found.order]).toEqual(['abba', 'abba']);
+  },
+);

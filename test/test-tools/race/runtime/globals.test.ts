@@ -23,7 +23,7 @@ it.each<readonly [string, () => unknown]>([
   ['timers/promises', () => sleep(40_000)],
   ['files', () => readFile(import.meta.filename)],
   ['cryptography', () => crypto.subtle.digest('SHA-256', new Uint8Array(9))],
-])('finds a race in callers that wait for %s', async (_, pause) => {
+])('finds a race in callers that await %s between their Redis commands', async (_, pause) => {
   const clients = [reserve('alice', pause), reserve('bob', pause)];
   expect(await messageOf(explore({ setup, clients }))).toMatch(
     /^Race condition: the calls returned \[true, true\]/,
@@ -61,7 +61,7 @@ it.each<readonly [string, () => unknown]>([
   ['redis 5', () => connected(createClient5())],
   ['ioredis on a cluster', () => new IORedis.Cluster([{ port: 7000 }])],
   ['redis on a cluster', () => connected(createCluster({ rootNodes: [{ url: 'redis://127.0.0.1:7000' }] }))],
-])('finds a race in callers that use %s', async (_, client) => {
+])('finds a lost update in callers whose Redis client is %s', async (_, client) => {
   const add = async (redis: Redis) => {
     await redis.set('total', String(Number(await redis.get('total')) + 1));
   };
@@ -92,23 +92,26 @@ it('runs concurrent explore() calls one after another, then restores the globals
   expect([setTimeout, Date, Math.random, performance.now, process.hrtime]).toEqual(before);
 });
 
-it.each(['ioredis', 'redis'] as const)('works while the test uses fake timers, with %s', async (client) => {
-  vi.useFakeTimers({
-    toFake: ['setTimeout', 'setImmediate', 'queueMicrotask', 'Date', 'performance', 'hrtime'],
-  });
-  try {
-    const add = async (redis: Redis) => {
-      await new Promise((resolve) => setImmediate(resolve));
-      await redis.set('total', String(Number(await redis.get('total')) + 1));
-    };
-    expect(await messageOf(explore({ client, clients: [add, add] }))).toMatch(
-      /^Race condition: total is 1, but/,
-    );
-    expect(vi.isFakeTimers()).toBe(true);
-  } finally {
-    vi.useRealTimers();
-  }
-});
+it.each(['ioredis', 'redis'] as const)(
+  'explore() finds a race while the test uses fake timers, with the client %s',
+  async (client) => {
+    vi.useFakeTimers({
+      toFake: ['setTimeout', 'setImmediate', 'queueMicrotask', 'Date', 'performance', 'hrtime'],
+    });
+    try {
+      const add = async (redis: Redis) => {
+        await new Promise((resolve) => setImmediate(resolve));
+        await redis.set('total', String(Number(await redis.get('total')) + 1));
+      };
+      expect(await messageOf(explore({ client, clients: [add, add] }))).toMatch(
+        /^Race condition: total is 1, but/,
+      );
+      expect(vi.isFakeTimers()).toBe(true);
+    } finally {
+      vi.useRealTimers();
+    }
+  },
+);
 
 it('delivers replies in request order, including replies to connection commands such as PING', async () => {
   const ask = async (redis: Redis) => {

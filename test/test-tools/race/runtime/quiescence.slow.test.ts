@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 
-it("reports a caller that waits 5 seconds for something that explore doesn't control", async () => {
+it('explore() throws if a caller waits 5 seconds for something other than Redis, a timer or a `steps` method', async () => {
   const forget = async (redis: Redis) => {
     await redis.get('key');
     await new Promise(() => {});

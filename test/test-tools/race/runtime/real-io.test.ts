@@ -62,7 +62,7 @@ it("doesn't warn about writes to a child process that come from outside the call
   expect(await explore({ clients: [count, count] })).toMatchObject({ isComplete: true });
 });
 
-it('waits for the thread pool instead of firing a timeout', async () => {
+it("waits for real work in Node's thread pool, such as hashing, instead of firing the caller's virtual timeout", async () => {
   const signIn = async (redis: Redis) => {
     await withTimeout(hash());
     return redis.incr('sessions');
@@ -70,7 +70,7 @@ it('waits for the thread pool instead of firing a timeout', async () => {
   expect(await explore({ clients: [signIn, signIn] })).toMatchObject({ isComplete: true });
 });
 
-it('tracks a caller through its own HTTP server, and closes the server if the caller crashes', async () => {
+it("finds a race in commands sent by a caller's own HTTP server, and closes that server if the caller crashes", async () => {
   const servers: Server[] = [];
   const request = (count: (redis: Redis) => Promise<unknown>) => async (redis: Redis) => {
     const server = createServer((_, response) => void count(redis).then(() => response.end()));

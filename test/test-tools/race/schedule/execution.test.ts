@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 
-it('finds a caller that never finishes, without an invariant', async () => {
+it('explore() reports a caller that blocks forever, even if the test has no invariant', async () => {
   const clients = [(redis: Redis) => redis.blpop('jobs', 0), (redis: Redis) => redis.lpush('jobs', 'one')];
   expect(await explore({ clients })).toMatchObject({ isComplete: true });
   const message = await messageOf(explore({ clients: [...clients, ...clients.slice(0, 1)] }));
@@ -85,7 +85,7 @@ it("lets a lock's holder continue while another caller spins without sleeping", 
   });
 });
 
-it('fires a module-level timer before the next schedule starts', async () => {
+it('fires a timer that is left pending in shared state before the next schedule starts, so that no caller hangs', async () => {
   let tick: Promise<void> | undefined;
   const nextTick = () =>
     (tick ??= new Promise((resolve) => setTimeout(() => resolve((tick = undefined)), 10)));
@@ -111,7 +111,7 @@ it.each([
     /^The `finally`/,
   ],
   ['finds no race between correct', (redis: Redis) => redis.incr('sent'), /^no race$/],
-])('%s BullMQ workers that never finish', async (_, count, expected) => {
+])('explore() %s BullMQ workers that run in the background and never exit', async (_, count, expected) => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const worker = (connection: Redis) =>

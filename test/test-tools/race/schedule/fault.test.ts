@@ -63,7 +63,7 @@ it('with the lag fault, explore() finds a stale read from a replica', async () =
   expect(message).toMatch(/^2 +GET name → nil from a lagging replica /m);
 });
 
-it("interleaves a pipeline's commands whether or not the split pipeline fault is enabled", async () => {
+it("finds a race between the commands of two pipelines, with or without the 'split pipeline' fault", async () => {
   const log = (name: string) => (redis: Redis) =>
     redis.pipeline().rpush('log', name).rpush('log', name).exec();
   const clients = [log('a'), log('b')];

@@ -80,7 +80,7 @@ it("replays a schedule printed by tidelock 0.1, which didn't count a caller's in
   expect(message).toMatch(/^Race condition: the calls returned \[true, true\]/);
 });
 
-it('splits a pipeline if the replay code requires it, even without the split pipeline fault', async () => {
+it("interleaves a pipeline's commands if the replayed schedule requires it, even without the 'split pipeline' fault", async () => {
   const log = (name: string) => (redis: Redis) =>
     redis.pipeline().rpush('log', name).rpush('log', name).exec();
   await expect(explore({ clients: [log('a'), log('b')], order: 'abba' })).rejects.toBeInstanceOf(RaceFound);

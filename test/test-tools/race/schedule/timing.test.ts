@@ -75,7 +75,7 @@ describe('a timer that fires after its caller has returned', () => {
     ).toMatchObject({ isComplete: true });
   });
 
-  it("doesn't hide a race by deleting the affected key", async () => {
+  it("doesn't hide a race by later deleting the key that has the wrong value", async () => {
     const countThenForget = (redis: Redis) => count(redis).then(() => later((own) => own.del('n'))(redis));
     for (const options of [{}, { schedule: 'abba' }])
       await expect(explore({ clients: [countThenForget, countThenForget], ...options })).rejects.toThrow(
@@ -83,7 +83,7 @@ describe('a timer that fires after its caller has returned', () => {
       );
   });
 
-  it('fires before `finally`', async () => {
+  it('fires before the `finally` check runs', async () => {
     const isCounted = async (redis: Redis) => (await redis.get('n')) === '2';
     expect(await explore({ clients: [increment, increment], finally: isCounted })).toMatchObject({
       isComplete: true,
@@ -103,7 +103,7 @@ describe('a timer that fires after its caller has returned', () => {
     expect(await explore({ clients: [type, type] })).toMatchObject({ isComplete: true });
   });
 
-  it('causes a warning if the outcome changes when the next call starts before it fires', async () => {
+  it('causes a warning if the outcome depends on whether the next caller starts before it fires', async () => {
     const readNowWriteLater = async (redis: Redis) => {
       const n = Number(await redis.get('n'));
       setTimeout(() => redis.set('n', n + 1), 300);
@@ -130,7 +130,7 @@ describe('a timer that fires after its caller has returned', () => {
     );
   });
 
-  it('causes a warning if `finally` only passes before it fires', async () => {
+  it('causes a warning if the `finally` check passes before the timer fires, but fails afterwards', async () => {
     const coolDown = async (redis: Redis) => {
       if (!(await redis.set('busy', 1, 'NX'))) return false;
       setTimeout(() => redis.del('busy'), 5_000);

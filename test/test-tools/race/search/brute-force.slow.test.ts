@@ -22,7 +22,7 @@ const HIDDEN_BY_A_THIRD: Program = {
   usesDefaultCheck: true,
 };
 
-it('agrees with a brute-force run of every interleaving', async () => {
+it('explore() reaches the same verdict on random programs as running every interleaving by brute force', async () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   const connections = createConnections();
   const verdicts: Verdict[] = [];

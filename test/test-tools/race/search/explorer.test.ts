@@ -24,7 +24,7 @@ describe('explore with ten callers', () => {
     await expect(explore({ clients: ten, order: found.order })).rejects.toBeInstanceOf(RaceFound);
   });
 
-  it('keeps all callers in the schedule if the invariant depends on them', async () => {
+  it('keeps all ten callers in the failing schedule if the invariant needs all of them to run', async () => {
     const exploration = explore({
       clients: ten,
       finally: async (redis) => (await redis.get('visits')) === '10',
@@ -45,7 +45,7 @@ describe('explore with ten callers', () => {
 });
 
 describe("a search that can't check anything", () => {
-  it('fails if the callers share nothing', async () => {
+  it('fails if no caller writes a key that another caller uses', async () => {
     const clients = ['x', 'y'].map((key) => (redis: Redis) => redis.incr(key));
     await expect(explore({ clients })).rejects.toThrow(
       /^Nothing was checked: no caller writes .* \(caller a uses x; caller b uses y\)/,
@@ -59,7 +59,7 @@ describe("a search that can't check anything", () => {
     expect(warn.mock.lastCall?.[0]).toContain('no caller writes anything that another one uses');
   });
 
-  it('fails if the budget allows no interleaving', async () => {
+  it('fails if the `schedules` limit is too low to try any interleaving', async () => {
     await expect(explore({ clients: [count, count], schedules: 3 })).rejects.toThrow(
       /^Nothing was checked: the budget ran out/,
     );
@@ -127,7 +127,7 @@ describe('races on shared variables', () => {
     await expect(explore({ ...cache, schedule: found.schedule })).rejects.toBeInstanceOf(RaceFound);
   });
 
-  it('are not reported if they need out-of-order replies on a shared connection', async () => {
+  it('are not reported with `sharesClient` if they need replies to arrive out of order on the one connection', async () => {
     expect(await explore({ ...cache, sharesClient: true })).toMatchObject({ isComplete: true });
   });
 
@@ -135,7 +135,7 @@ describe('races on shared variables', () => {
     for (let each = 0; each < 4; each++) await redis.incr('drawn');
   };
 
-  it('are searched up to a preemption bound, which the result states', async () => {
+  it('are searched only up to a maximum number of preemptions, which the result reports', async () => {
     expect(await explore({ clients: [draw, draw], schedules: 250 })).toMatchObject({
       isComplete: true,
       preemptions: 2,
@@ -191,7 +191,7 @@ describe('state outside Redis', () => {
     );
   });
 
-  it('makes the search incomplete if only the first schedule runs some code', async () => {
+  it('makes the search incomplete if it causes a command to be sent in the first schedule only', async () => {
     vi.spyOn(console, 'warn').mockImplementation(() => {});
     let isCached = false;
     const visit = async (redis: Redis) => {

@@ -14,7 +14,7 @@ describe.each([{ finally: () => true }, { always: () => true }])(
   'explore with the invariant %o',
   (invariant) => {
     it.each([{}, { schedule: 'ab' }])(
-      'throws if a caller always throws a TypeError, with %o',
+      'throws if a caller always throws a TypeError, with the extra options %o',
       async (options) => {
         await expect(explore({ ...invariant, ...options, clients: misspelt })).rejects.toThrow(
           /^Caller a throws in every serial execution, so there is nothing to check: TypeError/,
@@ -40,8 +40,11 @@ describe.each([{ finally: () => true }, { always: () => true }])(
   },
 );
 
-it.each([500, 503])('only warns if every caller returns an object with the status %i', async (status) => {
-  expect(await warningOf({ clients: endingWith(() => ({ status })) })).toContain(
-    `caller a returns {"status":${status}} in every schedule`,
-  );
-});
+it.each([500, 503])(
+  "explore() warns, but doesn't fail, if a caller always returns an object with the HTTP status %i",
+  async (status) => {
+    expect(await warningOf({ clients: endingWith(() => ({ status })) })).toContain(
+      `caller a returns {"status":${status}} in every schedule`,
+    );
+  },
+);

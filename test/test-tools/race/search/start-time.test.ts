@@ -36,16 +36,19 @@ it.each<readonly [string, () => unknown, RegExp]>([
     () => sleep(1_000 + (Date.now() % 60_000)).then(() => true),
     /^@\d{13}a0b0\+2000/,
   ],
-])('replays a race that requires %s, even on a different day', async (_, isDue, code) => {
-  travelTo(SATURDAY);
-  const { schedule } = await find(isDue);
-  expect(schedule).toMatch(code);
-  travelTo(WEDNESDAY);
-  await expect(explore({ ...countIf(isDue), schedule })).rejects.toMatchObject({
-    name: 'RaceFound',
-    schedule,
-  });
-});
+])(
+  'the replay code of a race that requires %s reproduces it, even on a different day',
+  async (_, isDue, code) => {
+    travelTo(SATURDAY);
+    const { schedule } = await find(isDue);
+    expect(schedule).toMatch(code);
+    travelTo(WEDNESDAY);
+    await expect(explore({ ...countIf(isDue), schedule })).rejects.toMatchObject({
+      name: 'RaceFound',
+      schedule,
+    });
+  },
+);
 
 describe('a per-time-window counter behind a lock that makes a caller sleep', () => {
   const counting = (windowMs: number, sleepMs: number) => {
@@ -65,12 +68,15 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
   it.each([
     [30, 0],
     [59, 1],
-  ])('passes as complete at second %i of the current minute, with %i warnings', async (second, count) => {
-    const warnings = captureWarnings();
-    vi.useFakeTimers({ toFake: ['Date'], now: new Date().setUTCSeconds(second, 0) });
-    expect(await explore(counting(60_000, 1_000))).toMatchObject({ isComplete: true });
-    expect(warnings).toHaveLength(count);
-  });
+  ])(
+    'has no race in a complete search that starts at second %i of a minute, and causes %i warnings',
+    async (second, count) => {
+      const warnings = captureWarnings();
+      vi.useFakeTimers({ toFake: ['Date'], now: new Date().setUTCSeconds(second, 0) });
+      expect(await explore(counting(60_000, 1_000))).toMatchObject({ isComplete: true });
+      expect(warnings).toHaveLength(count);
+    },
+  );
 
   it.each([
     ['10:00:58.500', 60_000, 1_000],
@@ -80,7 +86,7 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
     ['23:58:30', 86_400_000, 120_000],
     ['23:59:00', 86_400_000, 120_000],
   ])(
-    'passes with a warning and a replay code if pinned to %s, with a window of %i ms and a sleep of %i ms',
+    'causes a warning with a replay code if the clock is set to %s, with a window of %i ms and a sleep of %i ms',
     async (time, windowMs, sleepMs) => {
       travelTo(`2031-12-31T${time}Z`);
       const warnings = captureWarnings();
@@ -91,7 +97,7 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
   );
 
   it.each(['10:00:00', '10:00:30'])(
-    'is reported as a race at %s if the sleep always crosses into the next window',
+    'is reported as a race with the clock set to %s if the sleep always crosses into the next window',
     async (time) => {
       travelTo(`2031-12-31T${time}Z`);
       await expect(explore(counting(1_000, 1_000))).rejects.toBeInstanceOf(RaceFound);
@@ -111,7 +117,7 @@ describe.each([10, 1_000])('a sliding-window limiter that sleeps %i ms between c
   const limiter = { setup: (redis: Redis) => redis.set(keyOf(1), 2), clients: [hit, hit] };
   const isWithinLimit = async (redis: Redis) => Number(await redis.get(keyOf(0))) <= 1;
 
-  it('is reported as a race, although both callers would be refused at a round time', async () => {
+  it('is reported as a race, although a start time on a window boundary would hide it by refusing both callers', async () => {
     travelTo('2031-12-31T10:00:20Z');
     await expect(explore(limiter)).rejects.toBeInstanceOf(RaceFound);
     await expect(explore({ ...limiter, finally: isWithinLimit })).rejects.toBeInstanceOf(RaceFound);

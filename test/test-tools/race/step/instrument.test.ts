@@ -44,19 +44,22 @@ it.each<readonly [string, Store]>([
   ['mock functions', { read: vi.fn(async () => read()), write: vi.fn(async (value) => write(value)) }],
   ['lazy queries', { read: () => lazy(read), write: (value) => lazy(() => write(value)) }],
   ['a class with real latency', new SlowStore()],
-])('finds a lost update through %s, and restores the original methods', async (_, db) => {
-  const before = db.read;
-  const add = async () => void (await db.write((await db.read()) + 1));
-  const message = await messageOf(explore({ steps: { db }, setup, clients: [add, add] }));
-  expect(message).toMatch(/^Race condition: db\.write\(1\) runs twice/);
-  expect(message).toMatch(/db\.read\(\) → 0 +test\/test-tools\/race\/step\/instrument\.test\.ts:\d+\n/);
-  expect(db.read).toBe(before);
-  expect(await messageOf(explore({ steps: { db }, setup, clients: [add, add], order: 'abba' }))).toMatch(
-    /^Race/,
-  );
-});
+])(
+  'finds a lost update in a `steps` object made of %s, and restores its original methods afterwards',
+  async (_, db) => {
+    const before = db.read;
+    const add = async () => void (await db.write((await db.read()) + 1));
+    const message = await messageOf(explore({ steps: { db }, setup, clients: [add, add] }));
+    expect(message).toMatch(/^Race condition: db\.write\(1\) runs twice/);
+    expect(message).toMatch(/db\.read\(\) → 0 +test\/test-tools\/race\/step\/instrument\.test\.ts:\d+\n/);
+    expect(db.read).toBe(before);
+    expect(await messageOf(explore({ steps: { db }, setup, clients: [add, add], order: 'abba' }))).toMatch(
+      /^Race/,
+    );
+  },
+);
 
-it('schedules methods that take a callback, and leaves synchronous ones alone', async () => {
+it("treats a `steps` object's callback-style methods as scheduled steps, but not its synchronous methods", async () => {
   const db = {
     key: () => 'total',
     read: (done: (error: null, value: number) => void) => void setImmediate(done, null, read()),
@@ -69,7 +72,7 @@ it('schedules methods that take a callback, and leaves synchronous ones alone', 
   expect(message).toMatch(/1 +db\.read\(\) → 0 .*\n2 +SET total 0 → OK/);
 });
 
-it('finds a stale cache between Redis and a database', async () => {
+it('finds a race that leaves a Redis cache stale after a database write', async () => {
   const db = { users: { read: async () => read(), write: async (value: number) => write(value) } };
   const reader = async (redis: Redis) => {
     if (!(await redis.exists('user'))) await redis.set('user', await db.users.read(), 'EX', 60);
@@ -83,7 +86,7 @@ it('finds a stale cache between Redis and a database', async () => {
   expect(message).toContain(`${replayPrefix('aabba')} `);
 });
 
-it('supports ordinary assertions on mocks', async () => {
+it('a `finally` check can assert how often a mock in the `steps` option was called', async () => {
   const payments = { charge: vi.fn(async () => {}) };
   const options = {
     steps: { payments },
@@ -105,7 +108,7 @@ it('supports ordinary assertions on mocks', async () => {
   );
 });
 
-it('schedules and restores a proxy-based client such as Prisma', async () => {
+it('interleaves the calls of a Proxy-based client such as Prisma, and restores the client afterwards', async () => {
   class Client {
     async _request({ args }: { clientMethod: string; args?: number }) {
       return args === undefined ? read() : write(args);
@@ -135,7 +138,7 @@ it('accepts a mocked module that throws when a missing export is read', async ()
   expect(await explore({ steps: { mailer }, clients: [send, send] })).toMatchObject({ isComplete: true });
 });
 
-it('schedules fetch() calls as steps', async () => {
+it("interleaves the callers' fetch() calls, and finds a race between them", async () => {
   const server = createServer((request, response) => {
     if (request.method === 'POST') write(Number(request.url?.slice(1)));
     response.end(String(read()));
@@ -153,7 +156,7 @@ it('schedules fetch() calls as steps', async () => {
   expect(message).toContain(`fetch POST ${url}/1 → HTTP 200`);
 });
 
-it('injects a lost reply into a call that has already run', async () => {
+it("the 'lost reply' fault makes a `steps` method reject after it has run, which exposes an unsafe retry", async () => {
   const db = { add: async () => void row++ };
   const retry = () => db.add().catch(() => db.add());
   const exploration = explore({
@@ -176,7 +179,7 @@ it("doesn't mistake a class in the last argument for a callback", async () => {
   await explore({ steps: { db }, clients: [find], finally: (_, results) => expect(results).toEqual([true]) });
 });
 
-it('reorders the calls in a `Promise.all`', async () => {
+it("finds a race by reordering one caller's concurrent calls in a `Promise.all`", async () => {
   const db = { write: async (value: number) => write(value) };
   const clients = [() => Promise.all([db.write(1), db.write(2)])];
   expect(await messageOf(explore({ steps: { db }, clients, finally: () => row === 2 }))).toContain(

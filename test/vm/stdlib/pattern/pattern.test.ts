@@ -106,7 +106,7 @@ describe('a Lua pattern', () => {
     );
   });
 
-  it('never takes more steps than its estimated cost', () => {
+  it('never takes more matching steps than SearchCost estimates', () => {
     fc.assert(
       fc.property(patternText, subjectText, (text, subject) => {
         const { items, captures } = parsePattern(text);
@@ -131,10 +131,13 @@ describe('a Lua pattern', () => {
     ['a*b', 'a'.repeat(200_000)],
     ['%b()', '('.repeat(2000)],
     ['[^b]+%d*[^b]+%d', 'x'.repeat(20_000)],
-  ])('%s fails without catastrophic backtracking, on every use', (text, subject) => {
-    const pattern = new Pattern(text);
-    for (let i = 0; i < 5; i++) expect(pattern.search(subject, 0)).toBe(false);
-  });
+  ])(
+    'such as %s finds no match in a long subject without catastrophic backtracking, however often it is used',
+    (text, subject) => {
+      const pattern = new Pattern(text);
+      for (let i = 0; i < 5; i++) expect(pattern.search(subject, 0)).toBe(false);
+    },
+  );
 
   it("raises 'pattern too complex' if a back reference causes excessive backtracking", () => {
     const pattern = new Pattern(`${'(a*)'.repeat(20)}%1b`);

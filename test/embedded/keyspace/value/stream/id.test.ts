@@ -47,7 +47,10 @@ describe('parsing and formatting stream IDs', () => {
     ['5-1-*', undefined],
     ['x-*', undefined],
     ['18446744073709551615-*', 2n ** 64n - 1n],
-  ])('parses or rejects %j as an ID with an auto-generated sequence', (text, expected) => {
-    expect(parseOpenStreamId(bytes(text))).toEqual(expected);
-  });
+  ])(
+    'returns the milliseconds of %j if it is a valid ID of the form <ms>-*, and undefined otherwise',
+    (text, expected) => {
+      expect(parseOpenStreamId(bytes(text))).toEqual(expected);
+    },
+  );
 });

@@ -89,7 +89,7 @@ describe('reading an AOF', () => {
       Buffer.concat([withoutChecksums(GROUPS.slice(0, 2)), withChecksums(GROUPS.slice(2))]),
     ],
   ])(
-    'yields only complete commands and transactions when it is truncated at any byte: %s',
+    'yields only complete commands and transactions when it is truncated at any byte (AOF: %s)',
     async (_how, content) => {
       expect(await read(content)).toMatchObject({ found: EXPECTED, state: 'whole' });
       for (let length = 0; length < content.length; length++) {

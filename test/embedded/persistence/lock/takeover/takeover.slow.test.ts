@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 
 it.each(['an owner is paused', 'its successor is paused too'] as const)(
-  `a data directory takeover loses no acknowledged write when %s (sampling 1 in ${PAUSE_STRIDE} steps, seed ${SEED})`,
+  `no acknowledged write is lost when another process takes over the data directory and %s (1 in ${PAUSE_STRIDE} steps, seed ${SEED})`,
   async (title) => {
     const steps = { from: Number(SEED) % PAUSE_STRIDE, stride: PAUSE_STRIDE };
     expect(await sweep(stage, SWEEPS[title], steps)).toBeGreaterThan(18 / PAUSE_STRIDE);
@@ -23,7 +23,7 @@ it.each(['an owner is paused', 'its successor is paused too'] as const)(
 );
 
 it.each(['an owner is killed', 'its successor is killed and restarted'] as const)(
-  `a data directory takeover loses no acknowledged write when %s (sampling 1 in ${KILL_STRIDE} steps, seed ${SEED})`,
+  `no acknowledged write is lost when another process takes over the data directory and %s (1 in ${KILL_STRIDE} steps, seed ${SEED})`,
   async (title) => {
     const steps = { from: Number(SEED) % KILL_STRIDE, stride: KILL_STRIDE };
     expect(await sweep(stage, SWEEPS[title], steps)).toBeGreaterThan(12 / KILL_STRIDE);
