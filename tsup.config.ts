@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { compilerDigest, patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
-import { scriptRuntime } from './build/script-runtime.ts';
+import { buildScriptRuntime } from './build/script-runtime.ts';
 import { familyContents } from './src/embedded/commands/table.ts';
 
 /** What users import, by the names that package.json exports: `tidelock/NAME`, and `tidelock` itself. */
@@ -51,7 +51,7 @@ export const code: Options = {
   define: {
     __TIDELOCK_VERSION__: JSON.stringify(version),
     __COMPILER_DIGEST__: JSON.stringify(compilerDigest()),
-    __SCRIPT_RUNTIME__: JSON.stringify(scriptRuntime()),
+    __SCRIPT_RUNTIME__: JSON.stringify(buildScriptRuntime()),
     __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(familyContents())),
   },
   esbuildOptions: (options, { format }) => {

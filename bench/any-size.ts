@@ -8,13 +8,13 @@ import { median } from './part/table.ts';
 const SIZES = [1000, 10_000, 100_000, 1_000_000];
 const CALLS = 20_000;
 /** SPOP empties its set, so the same number of members are added back outside the timed section. */
-const POPPED = 500;
+const SPOP_CALLS = 500;
 
 const engine = new Engine();
 const member = (i: number): string => `member:${i}`;
 
 /** Median time of one call in µs, over runs of CALLS. */
-function micros(call: () => unknown, calls = CALLS, restore = (): void => {}): number {
+function medianCallMicros(call: () => unknown, calls = CALLS, restore = (): void => {}): number {
   const runs = Array.from({ length: 9 }, () => {
     const start = performance.now();
     for (let i = 0; i < calls; i++) call();
@@ -29,23 +29,23 @@ function measure(size: number): readonly number[] {
   engine.call('FLUSHALL');
   for (let i = 0; i < size; i++) engine.call('SET', member(i), 'value');
   let cursor = '0';
-  const scan = micros(() => {
+  const scan = medianCallMicros(() => {
     cursor = String((engine.call('SCAN', cursor) as [string])[0]);
   });
-  const randomKey = micros(() => engine.call('RANDOMKEY'));
+  const randomKey = medianCallMicros(() => engine.call('RANDOMKEY'));
   engine.call('FLUSHALL');
   for (let i = 0; i < size; i++) engine.call('SADD', 'set', member(i));
   for (let i = 0; i < size; i++) engine.call('HSET', 'hash', member(i), 'value');
   let added = size;
   const refill = (): void => {
-    for (let i = 0; i < POPPED; i++) engine.call('SADD', 'set', member(added++));
+    for (let i = 0; i < SPOP_CALLS; i++) engine.call('SADD', 'set', member(added++));
   };
   return [
     scan,
     randomKey,
-    micros(() => engine.call('SRANDMEMBER', 'set')),
-    micros(() => engine.call('SPOP', 'set'), POPPED, refill),
-    micros(() => engine.call('HRANDFIELD', 'hash')),
+    medianCallMicros(() => engine.call('SRANDMEMBER', 'set')),
+    medianCallMicros(() => engine.call('SPOP', 'set'), SPOP_CALLS, refill),
+    medianCallMicros(() => engine.call('HRANDFIELD', 'hash')),
   ];
 }
 

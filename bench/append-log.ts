@@ -36,28 +36,28 @@ async function start(name: string, program: readonly string[], appendfsync?: str
 }
 
 /** Returns requests per second. */
-function measure({ socket }: Subject, pipeline: number): number {
+function measureRequestRate({ socket }: Subject, pipeline: number): number {
   const requests = String(pipeline === 1 ? 30_000 : 300_000);
   const args = ['-s', socket, '-t', 'set', '-n', requests, '-r', '100000', '-P', String(pipeline), '--csv'];
   const line = execFileSync('redis-benchmark', args, { encoding: 'utf8' }).trim().split('\n').at(-1);
   return Number(line?.split(',')[1]?.replaceAll('"', ''));
 }
 
-const ours = [process.execPath, CLI, 'serve'];
-const theirs = ['redis-server', '--port', '0'];
+const tidelockCommand = [process.execPath, CLI, 'serve'];
+const redisCommand = ['redis-server', '--port', '0'];
 const subjects = [
-  await start('tidelock, no log', ours),
-  await start('tidelock, everysec', ours, 'everysec'),
-  await start('tidelock, always', ours, 'always'),
-  await start('redis-server, everysec', theirs, 'everysec'),
-  await start('redis-server, always', theirs, 'always'),
+  await start('tidelock, no log', tidelockCommand),
+  await start('tidelock, everysec', tidelockCommand, 'everysec'),
+  await start('tidelock, always', tidelockCommand, 'always'),
+  await start('redis-server, everysec', redisCommand, 'everysec'),
+  await start('redis-server, always', redisCommand, 'always'),
 ];
 try {
   for (const pipeline of [16, 1]) {
     const rates = subjects.map((): number[] => []);
     for (let run = 0; run <= RUNS; run++)
       for (const [at, subject] of subjects.entries()) {
-        const rate = measure(subject, pipeline);
+        const rate = measureRequestRate(subject, pipeline);
         if (run > 0) rates[at]?.push(rate); // The first run warms up.
       }
     const rate = (at: number): number => median(rates[at] ?? []);

@@ -15,7 +15,7 @@ import type { ByteString } from '../src/base/bytes.ts';
 /** Enough runs for a script to be compiled, and for all lazy initialisation to finish. */
 const WARM_RUNS = 200;
 const INCRBY = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
-const DEBUGGED = "local a = 1\nredis.call('INCR', 'a')\nredis.call('INCR', 'a')\nreturn a";
+const DEBUGGED_SCRIPT = "local a = 1\nredis.call('INCR', 'a')\nredis.call('INCR', 'a')\nreturn a";
 
 const reportCalls: ts.TransformerFactory<ts.SourceFile> = (context) => {
   const { factory } = context;
@@ -56,7 +56,7 @@ function directoriesOnStack(src: string): string[] {
     .map((path) => relative(src, path).split(sep)[0] as string);
 }
 
-async function count(src: string, scenario: () => unknown): Promise<string> {
+async function countCalls(src: string, scenario: () => unknown): Promise<string> {
   let [calls, crossings] = [0, 0];
   const reportCall = () => {
     const [callee, caller = callee] = directoriesOnStack(src);
@@ -86,18 +86,18 @@ async function measureScenarios(src: string): Promise<Record<string, string>> {
     return once(socket, 'data');
   };
   for (let i = 0; i < WARM_RUNS; i++) await ask();
-  const evalsha = await count(src, ask);
+  const evalsha = await countCalls(src, ask);
   socket.destroy();
 
   const { navigator } = openDebugger(
     engine,
-    { source: DEBUGGED as ByteString, keys: [], args: [] },
+    { source: DEBUGGED_SCRIPT as ByteString, keys: [], args: [] },
     () => {},
   );
   // The first step of each kind initialises state that later ones reuse.
   const secondStep = () => {
     navigator.move('into', 'forward');
-    return count(src, () => navigator.move('into', 'forward'));
+    return countCalls(src, () => navigator.move('into', 'forward'));
   };
   const plain = await secondStep();
   const withCommand = await secondStep();

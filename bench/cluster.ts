@@ -18,50 +18,56 @@ async function elapsedMs(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - startMs;
 }
 
-async function ask(port: number): Promise<void> {
+async function queryCluster(port: number): Promise<void> {
   const connection = await RawConnection.connect(port);
   const reply = await connection.call('SET', KEY, '1');
   connection.close();
   if (reply !== '+OK\r\n') throw new Error(`the cluster answers ${reply}`);
 }
 
-const starts: number[] = [];
-const failovers: number[] = [];
+const startTimesMs: number[] = [];
+const failoverTimesMs: number[] = [];
 for (let run = 0; run < RUNS; run++) {
   let cluster: Cluster | undefined;
-  starts.push(
+  startTimesMs.push(
     await elapsedMs(async () => {
       cluster = await Cluster.start({ masters: 3, replicas: 1 });
-      await ask(cluster.masterOf(KEY).port);
+      await queryCluster(cluster.masterOf(KEY).port);
     }),
   );
   const started = cluster as Cluster;
-  failovers.push(await elapsedMs(() => started.failover(started.masterOf(KEY))));
+  failoverTimesMs.push(await elapsedMs(() => started.failover(started.masterOf(KEY))));
   await started.close();
 }
 
-let real: RedisCluster | undefined;
+let realCluster: RedisCluster | undefined;
 const realStartMs = await elapsedMs(async () => {
-  real = await startCluster();
-  await ask((await real.masterOf(SLOT)).port);
+  realCluster = await startCluster();
+  await queryCluster((await realCluster.masterOf(SLOT)).port);
 });
-const master = (await real?.masterOf(SLOT))?.port;
-const id = /[0-9a-f]{40}/;
-const servers = real?.servers ?? [];
-const masterId = id.exec(
-  (await servers.find(({ port }) => port === master)?.call('CLUSTER', 'MYID')) ?? '',
+const masterPort = (await realCluster?.masterOf(SLOT))?.port;
+const nodeIdPattern = /[0-9a-f]{40}/;
+const servers = realCluster?.servers ?? [];
+const masterId = nodeIdPattern.exec(
+  (await servers.find(({ port }) => port === masterPort)?.call('CLUSTER', 'MYID')) ?? '',
 )?.[0];
 const nodes = (await servers[0]?.call('CLUSTER', 'NODES')) ?? '';
 const replicaPort = Number(new RegExp(`:(\\d+)@\\S+ \\S*slave ${masterId}`).exec(nodes)?.[1]);
 const replica = servers.find(({ port }) => port === replicaPort);
 const realFailoverMs = await elapsedMs(async () => {
   await replica?.call('CLUSTER', 'FAILOVER');
-  while ((await real?.masterOf(SLOT))?.port !== replicaPort);
+  while ((await realCluster?.masterOf(SLOT))?.port !== replicaPort);
 });
-await real?.stop();
+await realCluster?.stop();
 
-const row = { against: 'redis-server', unit: 'ms', better: 'lower', reach: 0.01 } as const;
+const rowDefaults = { against: 'redis-server', unit: 'ms', better: 'lower', reach: 0.01 } as const;
 printTable('A cluster of three masters and three replicas', [
-  { what: 'start to the first answer', ours: median(starts), peer: realStartMs, ...row },
-  { what: 'a replica takes over', ours: median(failovers), peer: realFailoverMs, ...row, reach: 0.1 },
+  { what: 'start to the first answer', ours: median(startTimesMs), peer: realStartMs, ...rowDefaults },
+  {
+    what: 'a replica takes over',
+    ours: median(failoverTimesMs),
+    peer: realFailoverMs,
+    ...rowDefaults,
+    reach: 0.1,
+  },
 ]);

@@ -7,7 +7,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
-import { commandRows, fillingRequests, UNBENCHMARKED_COMMANDS } from './part/command-row.ts';
+import { commandRows, createSeedRequests, UNBENCHMARKED_COMMANDS } from './part/command-row.ts';
 import { isInstalled, startRedis } from './part/server-process.ts';
 import { printWorst, type Row } from './part/table.ts';
 
@@ -25,7 +25,7 @@ if (!isInstalled('redis-server')) {
   process.exit(0);
 }
 const size = Number(values.size);
-const only = new RegExp(values.only, 'i');
+const rowFilter = new RegExp(values.only, 'i');
 
 /** The CPU time after which V8 has optimised the code that a row uses. */
 const WARM_UP_MS = 40;
@@ -36,13 +36,13 @@ const WARM_UP_MS = 40;
 const ROUNDS = 10;
 const ROUND_MS = 3;
 /** No new round starts after this time, so slow commands get fewer rounds. */
-const ROW_MS = 1000;
+const MAX_ROW_MS = 1000;
 /** redis-server gets as many requests per round as tidelock, up to this limit. */
 const MAX_RUNS = 400;
 /** Requests in one packet. */
-const BATCH = 100;
+const BATCH_SIZE = 100;
 /** Our call also parses the request and looks up the command, which redis-server does before it starts its clock. */
-const BEFORE_THE_CLOCK_MICROS = 0.4;
+const DISPATCH_OVERHEAD_MICROS = 0.4;
 
 const { Engine } = (await import(resolve('dist/index.js'))) as typeof import('tidelock');
 const engine = new Engine({ compat: 'redis-7.0' });
@@ -56,7 +56,7 @@ async function send(requests: readonly Request[]): Promise<void> {
 }
 
 /** Times one in-process run of a row, in µs. An error reply is thrown, and capturing its stack takes most of its time. */
-function ourMicros(requests: readonly Request[], runs: number): number {
+function measureTidelockMicros(requests: readonly Request[], runs: number): number {
   const start = performance.now();
   for (let i = 0; i < runs; i++)
     for (const request of requests)
@@ -68,10 +68,10 @@ function ourMicros(requests: readonly Request[], runs: number): number {
 }
 
 /** One run of a row in redis-server, in µs. */
-async function theirMicros(requests: readonly Request[], runs: number): Promise<number> {
+async function measureRedisMicros(requests: readonly Request[], runs: number): Promise<number> {
   await client.config('RESETSTAT');
-  for (let done = 0; done < runs; done += BATCH)
-    await send(Array.from({ length: Math.min(BATCH, runs - done) }, () => requests).flat());
+  for (let done = 0; done < runs; done += BATCH_SIZE)
+    await send(Array.from({ length: Math.min(BATCH_SIZE, runs - done) }, () => requests).flat());
   const names = new Set(requests.map(([name]) => name.toLowerCase()));
   let micros = 0;
   for (const [, command, usec] of (await client.info('commandstats')).matchAll(
@@ -86,17 +86,17 @@ async function measure(what: string): Promise<Row> {
   const requests = await Promise.all(what.split(' ; ').map(toRequest));
   const start = process.cpuUsage();
   let micros = Number.POSITIVE_INFINITY;
-  do micros = Math.min(micros, ourMicros(requests, 1 + Math.floor((ROUND_MS * 1000) / micros)));
+  do micros = Math.min(micros, measureTidelockMicros(requests, 1 + Math.floor((ROUND_MS * 1000) / micros)));
   while (process.cpuUsage(start).user < WARM_UP_MS * 1000);
   const runs = Math.ceil((ROUND_MS * 1000) / micros);
   const asked = Math.min(runs, MAX_RUNS);
   let [ours, peer] = [Infinity, Infinity];
-  const endAtMs = performance.now() + ROW_MS;
+  const endAtMs = performance.now() + MAX_ROW_MS;
   for (let i = 0; i < ROUNDS && performance.now() < endAtMs; i++) {
-    ours = Math.min(ours, ourMicros(requests, runs));
-    peer = Math.min(peer, await theirMicros(requests, asked));
+    ours = Math.min(ours, measureTidelockMicros(requests, runs));
+    peer = Math.min(peer, await measureRedisMicros(requests, asked));
   }
-  peer += BEFORE_THE_CLOCK_MICROS * requests.length;
+  peer += DISPATCH_OVERHEAD_MICROS * requests.length;
   return { what, ours, peer, unit: 'µs', against: 'redis-server', better: 'lower', reach: 1.2 };
 }
 
@@ -109,21 +109,22 @@ async function toRequest(text: string): Promise<Request> {
   return (await Promise.all(words)) as unknown as Request;
 }
 
-const filling = fillingRequests(size) as unknown as Request[];
-for (let i = 0; i < filling.length; i += BATCH) await send(filling.slice(i, i + BATCH));
-for (const request of filling) engine.call(...request);
+const seedRequests = createSeedRequests(size) as unknown as Request[];
+for (let i = 0; i < seedRequests.length; i += BATCH_SIZE) await send(seedRequests.slice(i, i + BATCH_SIZE));
+for (const request of seedRequests) engine.call(...request);
 
 const rows: Row[] = [];
-for (const what of commandRows(size)) if (only.test(what)) rows.push(await measure(what));
+for (const what of commandRows(size)) if (rowFilter.test(what)) rows.push(await measure(what));
 printWorst(`Values of ${size.toLocaleString('en')} elements or bytes: the worst`, rows, Number(values.worst));
 
-const measured = new Set(
+const measuredCommands = new Set(
   commandRows(size).flatMap((row) => row.split(' ; ').map((text) => text.split(' ')[0])),
 );
-const missing = ((await client.command('LIST')) as string[]).filter(
-  (name) => !name.includes('|') && !UNBENCHMARKED_COMMANDS.has(name) && !measured.has(name.toUpperCase()),
+const unmeasuredCommands = ((await client.command('LIST')) as string[]).filter(
+  (name) =>
+    !name.includes('|') && !UNBENCHMARKED_COMMANDS.has(name) && !measuredCommands.has(name.toUpperCase()),
 );
-if (missing.length > 0) console.log(`without a row: ${missing.join(' ')}`);
+if (unmeasuredCommands.length > 0) console.log(`without a row: ${unmeasuredCommands.join(' ')}`);
 client.disconnect();
 server.stop();
 process.exit(0);

@@ -12,12 +12,12 @@ import {
 } from 'vscode-languageserver/node';
 import { median, printTable } from './part/table.ts';
 
-const STARTS = 15;
+const START_COUNT = 15;
 const KEYSTROKES = 300;
 const OPEN_SCRIPTS = 300;
 
 /** Ten lines of typical script code. Each call involves a command, a reply and a type. */
-const PART = `do
+const SCRIPT_FRAGMENT = `do
   local count = redis.call('GET', KEYS[1]) or 0
   local items = redis.call('LRANGE', KEYS[2], 0, 9)
   for i, item in ipairs(items) do
@@ -28,7 +28,7 @@ const PART = `do
 end
 -- and so on
 `;
-const LONG = PART.repeat(50);
+const LONG_SCRIPT = SCRIPT_FRAGMENT.repeat(50);
 
 interface Server {
   readonly child: ChildProcessWithoutNullStreams;
@@ -49,7 +49,7 @@ async function start(): Promise<Server> {
 }
 
 /** Sends a document, and resolves when its diagnostics arrive. */
-function check({ connection }: Server, method: string, params: object): Promise<void> {
+function sendAndAwaitDiagnostics({ connection }: Server, method: string, params: object): Promise<void> {
   return new Promise((resolve) => {
     const listener = connection.onNotification('textDocument/publishDiagnostics', () => {
       listener.dispose();
@@ -60,27 +60,32 @@ function check({ connection }: Server, method: string, params: object): Promise<
 }
 
 const uriOf = (name: string | number): string => `untitled:${name}.lua`;
-const open = (server: Server, name: string | number, text: string): Promise<void> =>
-  check(server, 'didOpen', { textDocument: { uri: uriOf(name), languageId: 'lua', version: 1, text } });
+const openDocument = (server: Server, name: string | number, text: string): Promise<void> =>
+  sendAndAwaitDiagnostics(server, 'didOpen', {
+    textDocument: { uri: uriOf(name), languageId: 'lua', version: 1, text },
+  });
 
-const starts: number[] = [];
-for (let i = 0; i < STARTS; i++) {
+const startTimesMs: number[] = [];
+for (let i = 0; i < START_COUNT; i++) {
   const { child, startMs } = await start();
-  starts.push(startMs);
+  startTimesMs.push(startMs);
   child.kill();
 }
 
 const server = await start();
-await open(server, 'long', LONG);
-const keystrokes: number[] = [];
+await openDocument(server, 'long', LONG_SCRIPT);
+const keystrokeTimesMs: number[] = [];
 for (let version = 2; version < KEYSTROKES; version++) {
   const position = { line: 9, character: 3 };
   const contentChanges = [{ range: { start: position, end: position }, text: 'x' }];
   const typedAt = performance.now();
-  await check(server, 'didChange', { textDocument: { uri: uriOf('long'), version }, contentChanges });
-  keystrokes.push(performance.now() - typedAt);
+  await sendAndAwaitDiagnostics(server, 'didChange', {
+    textDocument: { uri: uriOf('long'), version },
+    contentChanges,
+  });
+  keystrokeTimesMs.push(performance.now() - typedAt);
 }
-for (let i = 0; i < OPEN_SCRIPTS; i++) await open(server, i, PART.repeat(5));
+for (let i = 0; i < OPEN_SCRIPTS; i++) await openDocument(server, i, SCRIPT_FRAGMENT.repeat(5));
 const [, kilobytes] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${server.child.pid}/status`, 'utf8')) ?? [];
 server.child.kill();
 
@@ -88,14 +93,14 @@ const goal = { against: 'the limit that we want', better: 'lower', reach: 1 } as
 printTable('The language server', [
   {
     what: 'keystroke in 500 lines until its findings',
-    ours: median(keystrokes),
+    ours: median(keystrokeTimesMs),
     peer: 50,
     unit: 'ms',
     ...goal,
   },
   {
     what: 'start until the first answer, shortest',
-    ours: Math.min(...starts),
+    ours: Math.min(...startTimesMs),
     peer: 300,
     unit: 'ms',
     ...goal,

@@ -11,7 +11,7 @@ import { isInstalled, startRedis } from './part/server-process.ts';
 import { median, printTable, type Row } from './part/table.ts';
 
 /** The duration of the first run and of a warm run, in microseconds. */
-interface Micros {
+interface ScriptTimings {
   readonly first: number;
   readonly warm: number;
 }
@@ -20,7 +20,7 @@ interface Micros {
  * The child process: runs another script first, then this one once, then repeatedly until it is warm. Measures CPU
  * time.
  */
-const PROCESS = `
+const CHILD_SOURCE = `
 const { source, keys = [], args = [] } = JSON.parse(process.argv[1]);
 const used = () => { const { user, system } = process.cpuUsage(); return user + system; };
 import('./dist/index.js').then(async ({ Engine }) => {
@@ -40,16 +40,19 @@ import('./dist/index.js').then(async ({ Engine }) => {
   console.log(JSON.stringify({ first, warm: run(Math.ceil(calls / 3)) }));
 })`;
 
-function ours(script: EverydayScript): Micros {
+function measureTidelock(script: EverydayScript): ScriptTimings {
   return JSON.parse(
-    execFileSync(process.execPath, ['-e', PROCESS, JSON.stringify(script)], { encoding: 'utf8' }),
+    execFileSync(process.execPath, ['-e', CHILD_SOURCE, JSON.stringify(script)], { encoding: 'utf8' }),
   );
 }
 
 /** Number of calls averaged for redis-server's warm time. */
 const CALLS = 50;
 
-async function theirs(client: Redis, { source, keys = [], args = [] }: EverydayScript): Promise<Micros> {
+async function measureRedis(
+  client: Redis,
+  { source, keys = [], args = [] }: EverydayScript,
+): Promise<ScriptTimings> {
   const tail = [keys.length, ...keys, ...args.map((arg) => Buffer.from(arg, 'latin1'))] as const;
   const microsOf = async (calls: number): Promise<number> => {
     await client.config('RESETSTAT');
@@ -62,7 +65,7 @@ async function theirs(client: Redis, { source, keys = [], args = [] }: EverydayS
 
 const ROUNDS = 5;
 const { values } = parseArgs({ options: { only: { type: 'string', default: '' } } });
-const only = new RegExp(values.only);
+const scriptFilter = new RegExp(values.only);
 
 if (isInstalled('redis-server')) {
   const server = await startRedis();
@@ -71,10 +74,11 @@ if (isInstalled('redis-server')) {
   const warm: Row[] = [];
   const row = { unit: 'µs', against: 'redis-server', better: 'lower' } as const;
   for (const [what, script] of Object.entries(EVERYDAY_SCRIPTS)) {
-    if (!only.test(what)) continue;
-    const rounds: { readonly ours: Micros; readonly peer: Micros }[] = [];
-    for (let i = 0; i < ROUNDS; i++) rounds.push({ ours: ours(script), peer: await theirs(client, script) });
-    const of = (side: 'ours' | 'peer', run: keyof Micros): number =>
+    if (!scriptFilter.test(what)) continue;
+    const rounds: { readonly ours: ScriptTimings; readonly peer: ScriptTimings }[] = [];
+    for (let i = 0; i < ROUNDS; i++)
+      rounds.push({ ours: measureTidelock(script), peer: await measureRedis(client, script) });
+    const of = (side: 'ours' | 'peer', run: keyof ScriptTimings): number =>
       median(rounds.map((round) => round[side][run]));
     first.push({ what, ours: of('ours', 'first'), peer: of('peer', 'first'), ...row, reach: 16 });
     warm.push({ what, ours: of('ours', 'warm'), peer: of('peer', 'warm'), ...row, reach: 0.8 });

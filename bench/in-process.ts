@@ -6,9 +6,15 @@
 import { createRequire } from 'node:module';
 import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';
-import { type Client, COMMANDS, ratesInTurns, VALUE, WORKLOADS } from './part/client-workload.ts';
+import {
+  type Client,
+  COMMANDS_PER_RUN,
+  measureInterleavedRates,
+  VALUE,
+  WORKLOADS,
+} from './part/client-workload.ts';
 import { COMPARE_AND_DELETE, RETURN_ONE, TOKEN_BUCKET } from './part/script-source.ts';
-import { printTable, type Row, rate } from './part/table.ts';
+import { measureRate, printTable, type Row } from './part/table.ts';
 
 interface ScriptClient extends Client {
   eval(script: string, keys: number, ...words: (string | number)[]): Promise<unknown>;
@@ -17,7 +23,7 @@ interface ScriptClient extends Client {
 const Mock = createRequire(import.meta.url)('ioredis-mock') as new () => ScriptClient;
 const mock = new Mock();
 const engine = new Engine();
-const ours: ScriptClient = new Redis(engine.ioredis());
+const tidelockClient: ScriptClient = new Redis(engine.ioredis());
 
 const SCRIPTS: Readonly<Record<string, (client: ScriptClient, index: number) => Promise<unknown>>> = {
   'return 1': (client) => client.eval(RETURN_ONE, 0),
@@ -36,30 +42,30 @@ for (const [name, call] of Object.entries(SCRIPTS)) {
   const repeat = (client: ScriptClient, calls: number) => async () => {
     for (let index = 0; index < calls; index++) await call(client, index);
   };
-  const rates = await ratesInTurns([
-    [SCRIPT_CALLS.ours, repeat(ours, SCRIPT_CALLS.ours)],
+  const rates = await measureInterleavedRates([
+    [SCRIPT_CALLS.ours, repeat(tidelockClient, SCRIPT_CALLS.ours)],
     [SCRIPT_CALLS.mock, repeat(mock, SCRIPT_CALLS.mock)],
   ]);
   addRow(`EVAL ${name}`, rates, 50);
 }
 for (const { what, run } of WORKLOADS) {
-  const rates = await ratesInTurns([
-    [COMMANDS, () => run(ours)],
-    [COMMANDS, () => run(mock)],
+  const rates = await measureInterleavedRates([
+    [COMMANDS_PER_RUN, () => run(tidelockClient)],
+    [COMMANDS_PER_RUN, () => run(mock)],
   ]);
   addRow(what, rates, 0.2);
 }
 printTable('An ioredis client on tidelock, per second of CPU time', rows);
 
 const keys = engine.call('KEYS', 'user:*') as string[];
-const bucket = String(engine.call('SCRIPT', 'LOAD', TOKEN_BUCKET));
+const tokenBucketSha = String(engine.call('SCRIPT', 'LOAD', TOKEN_BUCKET));
 console.log('\nThe synchronous API, which has no counterpart in ioredis-mock, per second');
 for (const [what, call] of Object.entries<(index: number) => unknown>({
   GET: (index) => engine.call('GET', keys[index % keys.length] as string),
   SET: (index) => engine.call('SET', keys[index % keys.length] as string, VALUE),
-  'EVALSHA token bucket': (index) => engine.evalsha(bucket, ['bucket'], [100, 10, index, 1]),
+  'EVALSHA token bucket': (index) => engine.evalsha(tokenBucketSha, ['bucket'], [100, 10, index, 1]),
 })) {
-  const perSecond = rate(500_000, (count) => {
+  const perSecond = measureRate(500_000, (count) => {
     for (let index = 0; index < count; index++) call(index);
   });
   console.log(`${what.padEnd(22)}${Math.round(perSecond).toLocaleString('en')}`);

@@ -8,9 +8,9 @@ import { EventEmitter } from 'node:events';
 import { Redis } from 'ioredis';
 import { Redis as Redis6 } from 'ioredis6';
 import { Engine } from 'tidelock';
-import { COMMANDS, ratesInTurns, VALUE, WORKLOADS } from './part/client-workload.ts';
+import { COMMANDS_PER_RUN, measureInterleavedRates, VALUE, WORKLOADS } from './part/client-workload.ts';
 import { isInstalled, startRedis } from './part/server-process.ts';
-import { printTable, type Row, rateAsync } from './part/table.ts';
+import { measureRateAsync, printTable, type Row } from './part/table.ts';
 
 /** Answers every write with the same prepared bytes, on the next tick. */
 class InstantStream extends EventEmitter {
@@ -51,11 +51,11 @@ for (const [name, Client] of [
   const floor = new Client({ ...OPTIONS, Connector: connectorFor(stream) as never });
   const ours = new Client({ ...OPTIONS, ...new Engine().ioredis() });
   const real = redis && new Client(redis.port, '127.0.0.1', OPTIONS);
-  for (const { what, command, perWrite, run } of WORKLOADS) {
+  for (const { what, command, commandsPerWrite: perWrite, run } of WORKLOADS) {
     stream.reply = Buffer.from(REPLIES[command].repeat(perWrite));
-    const [ourRate = 0, floorRate = 0] = await ratesInTurns([
-      [COMMANDS, () => run(ours)],
-      [COMMANDS, () => run(floor)],
+    const [ourRate = 0, floorRate = 0] = await measureInterleavedRates([
+      [COMMANDS_PER_RUN, () => run(ours)],
+      [COMMANDS_PER_RUN, () => run(floor)],
     ]);
     const row = { what: `${name}, ${what}`, unit: 'µs', better: 'lower' } as const;
     floorRows.push({
@@ -66,7 +66,8 @@ for (const [name, Client] of [
       reach: 1.3,
     });
     if (real === undefined) continue;
-    const elapsed = async (client: Redis) => 1e6 / (await rateAsync(COMMANDS, () => run(client), 3));
+    const elapsed = async (client: Redis) =>
+      1e6 / (await measureRateAsync(COMMANDS_PER_RUN, () => run(client), 3));
     socketRows.push({
       ...row,
       ours: await elapsed(ours),

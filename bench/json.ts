@@ -9,7 +9,7 @@ const CALLS = 20_000;
 const engine = new Engine();
 
 /** Stores a document of about `bytes` bytes, and returns the path of a user in its middle. */
-function store(key: string, bytes: number): string {
+function storeDocument(key: string, bytes: number): string {
   const count = Math.round(bytes / 60);
   const users = Array.from({ length: count }, (_, i) => [
     `u${i}`,
@@ -20,13 +20,16 @@ function store(key: string, bytes: number): string {
 }
 
 /** The time of one call in µs. */
-function micros(name: string, ...args: string[]): number {
+function measureCallMicros(name: string, ...args: string[]): number {
   const start = performance.now();
   for (let i = 0; i < CALLS; i++) engine.call(name, ...args);
   return ((performance.now() - start) * 1000) / CALLS;
 }
 
-const documents = [['small', store('small', 1e3)] as const, ['large', store('large', 1e6)] as const];
+const documents = [
+  ['small', storeDocument('small', 1e3)] as const,
+  ['large', storeDocument('large', 1e6)] as const,
+];
 console.log(`\n${['µs a call', '1 kB', '1 MB', 'ratio'].map((cell) => cell.padStart(16)).join('')}`);
 for (const [name, field, ...args] of [
   ['JSON.GET', 'name'],
@@ -34,7 +37,7 @@ for (const [name, field, ...args] of [
   ['JSON.NUMINCRBY', 'visits', '1'],
 ] as const) {
   const runs = Array.from({ length: 9 }, () =>
-    documents.map(([key, path]) => micros(name, key, `${path}.${field}`, ...args)),
+    documents.map(([key, path]) => measureCallMicros(name, key, `${path}.${field}`, ...args)),
   );
   const [small = 0, large = 0] = [0, 1].map((column) => median(runs.map((run) => run[column] as number)));
   const figures = [small, large, large / small].map((figure) => figure.toFixed(2));

@@ -5,12 +5,12 @@
 import { Engine } from 'tidelock';
 import { printTable } from './part/table.ts';
 
-const OTHERS = 500_000;
+const OTHER_KEY_COUNT = 500_000;
 const CYCLES = 1_000_000;
-const SAMPLE = 10_000;
+const CYCLES_PER_SAMPLE = 10_000;
 
 const engine = new Engine();
-for (let i = 0; i < OTHERS; i++) engine.call('SET', `other:${i}`, 'x');
+for (let i = 0; i < OTHER_KEY_COUNT; i++) engine.call('SET', `other:${i}`, 'x');
 
 function cycle(): void {
   engine.call('SET', 'lock', 'mine', 'NX', 'PX', 10_000);
@@ -19,19 +19,19 @@ function cycle(): void {
 
 function sampleMicros(): number {
   const start = performance.now();
-  for (let i = 0; i < SAMPLE; i++) cycle();
-  return ((performance.now() - start) * 1000) / SAMPLE;
+  for (let i = 0; i < CYCLES_PER_SAMPLE; i++) cycle();
+  return ((performance.now() - start) * 1000) / CYCLES_PER_SAMPLE;
 }
 
-for (let i = 0; i < SAMPLE; i++) cycle();
-const first = sampleMicros();
+for (let i = 0; i < CYCLES_PER_SAMPLE; i++) cycle();
+const firstSampleMicros = sampleMicros();
 for (let i = 0; i < CYCLES; i++) cycle();
-const last = sampleMicros();
+const lastSampleMicros = sampleMicros();
 printTable('A lock key among others', [
   {
     what: 'the last 10,000 cycles',
-    ours: last,
-    peer: first,
+    ours: lastSampleMicros,
+    peer: firstSampleMicros,
     against: 'the first 10,000',
     unit: 'µs',
     better: 'lower',

@@ -12,12 +12,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import {
-  fengariTimes,
-  LUA_PROCESSES,
-  luaTimes,
-  ourTimes,
-  type Timed,
-  wasmoonTimes,
+  createTidelockTimer,
+  LUA_EXECUTABLES,
+  type Timing,
+  timeFengari,
+  timeNativeLua,
+  timeWasmoon,
 } from './part/lua-engine.ts';
 
 const { values } = parseArgs({
@@ -25,63 +25,70 @@ const { values } = parseArgs({
 });
 const RUNS = Number(values.runs);
 const DIRECTORY = new URL('./lua/', import.meta.url);
-const only = new RegExp(values.only);
+const programFilter = new RegExp(values.only);
 const programs = readdirSync(DIRECTORY)
   .map((file) => ({ name: file.replace('.lua', ''), source: readFileSync(new URL(file, DIRECTORY), 'utf8') }))
-  .filter(({ name }) => only.test(name));
+  .filter(({ name }) => programFilter.test(name));
 
 /** Every engine's ratio to Lua 5.1, for the geometric means. */
-const ratios = new Map<string, number[]>();
+const ratiosByEngine = new Map<string, number[]>();
 
-function cell(engine: string, timed: Timed | undefined, lua: Timed | undefined): string {
+function formatCell(engine: string, timed: Timing | undefined, lua: Timing | undefined): string {
   if (timed === undefined || lua === undefined) return '-';
   const ratio = timed.ms / lua.ms;
   const isRight = timed.answer === lua.answer;
-  if (isRight) ratios.set(engine, [...(ratios.get(engine) ?? []), ratio]);
+  if (isRight) ratiosByEngine.set(engine, [...(ratiosByEngine.get(engine) ?? []), ratio]);
   return `${ratio.toFixed(2)}${isRight ? '' : ' (wrong)'}`;
 }
 
 const ROUNDS = 3;
 
 /** Picks the fastest round, because other load on the machine can only add time. */
-function min<T extends Timed | undefined>(rounds: readonly T[]): T {
+function pickFastest<T extends Timing | undefined>(rounds: readonly T[]): T {
   return rounds.reduce((best, round) => ((round?.ms ?? 0) < (best?.ms ?? 0) ? round : best));
 }
 
 const ENGINES = ['tidelock', 'luajit', 'fengari', 'wasmoon'] as const;
 const rows: string[][] = [];
-const ours = await ourTimes();
+const timeTidelock = await createTidelockTimer();
 for (const { name, source } of programs) {
   const rounds = Array.from({ length: ROUNDS }, () => ({
-    lua: luaTimes(LUA_PROCESSES.lua, source, RUNS),
-    ours: ours(source, RUNS),
+    lua: timeNativeLua(LUA_EXECUTABLES.lua, source, RUNS),
+    ours: timeTidelock(source, RUNS),
   }));
-  const lua = min(rounds.map((round) => round.lua));
-  const mine = min(rounds.map((round) => round.ours));
+  const lua = pickFastest(rounds.map((round) => round.lua));
+  const mine = pickFastest(rounds.map((round) => round.ours));
   const peers = {
     tidelock: mine,
-    luajit: luaTimes(LUA_PROCESSES.luajit, source, RUNS),
-    fengari: fengariTimes(source, 3),
-    wasmoon: await wasmoonTimes(source, RUNS),
+    luajit: timeNativeLua(LUA_EXECUTABLES.luajit, source, RUNS),
+    fengari: timeFengari(source, 3),
+    wasmoon: await timeWasmoon(source, RUNS),
   };
   rows.push([
     name,
     lua?.ms.toFixed(1) ?? '-',
     mine.ms.toFixed(1),
     (rounds[0]?.ours ?? mine).firstMs.toFixed(1),
-    ...ENGINES.map((engine) => cell(engine, peers[engine], lua)),
+    ...ENGINES.map((engine) => formatCell(engine, peers[engine], lua)),
     lua === undefined ? '-' : mine.ms <= lua.ms ? 'yes' : 'NO',
   ]);
 }
 
-const mean = (engine: string): string => {
-  const all = ratios.get(engine);
+const formatMeanRatio = (engine: string): string => {
+  const all = ratiosByEngine.get(engine);
   if (all === undefined) return '-';
   return Math.exp(all.reduce((sum, ratio) => sum + Math.log(ratio), 0) / all.length).toFixed(2);
 };
-const meanOfOurs = Number(mean('tidelock'));
-rows.push(['geometric mean', '', '', '', ...ENGINES.map(mean), meanOfOurs <= 0.4 ? 'yes' : 'NO']);
-const head = [
+const tidelockMeanRatio = Number(formatMeanRatio('tidelock'));
+rows.push([
+  'geometric mean',
+  '',
+  '',
+  '',
+  ...ENGINES.map(formatMeanRatio),
+  tidelockMeanRatio <= 0.4 ? 'yes' : 'NO',
+]);
+const headers = [
   'program',
   'lua5.1 ms',
   'tidelock ms',
@@ -89,11 +96,11 @@ const head = [
   ...ENGINES.map((name) => `${name} ×`),
   '≤ 1 (mean ≤ 0.4)',
 ];
-const widths = head.map((label, i) =>
+const widths = headers.map((label, i) =>
   Math.max(label.length, ...rows.map((row) => (row[i] as string).length)),
 );
-const line = (row: readonly string[]): string =>
+const formatRow = (row: readonly string[]): string =>
   row.map((text, i) => text.padEnd(widths[i] as number)).join('  ');
-console.log(`\nLua programs, times over Lua 5.1's (lower is better)\n${line(head)}`);
+console.log(`\nLua programs, times over Lua 5.1's (lower is better)\n${formatRow(headers)}`);
 console.log(widths.map((width) => '-'.repeat(width)).join('  '));
-for (const row of rows) console.log(line(row));
+for (const row of rows) console.log(formatRow(row));

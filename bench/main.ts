@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 
-const SCRIPTS = [
+const BENCHMARKS = [
   'in-process',
   'commands',
   'script',
@@ -31,14 +31,14 @@ const SCRIPTS = [
   'editor',
   'tools',
 ];
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => !SCRIPTS.includes(name));
+const selectedNames = process.argv.slice(2);
+const unknownNames = selectedNames.filter((name) => !BENCHMARKS.includes(name));
 
-if (unknown.length > 0) {
-  console.error(`there is no benchmark ${unknown.join(', ')}: they are ${SCRIPTS.join(', ')}`);
+if (unknownNames.length > 0) {
+  console.error(`there is no benchmark ${unknownNames.join(', ')}: they are ${BENCHMARKS.join(', ')}`);
   process.exitCode = 2;
 } else if (run('npm', 'run', 'build')) {
-  for (const script of wanted.length > 0 ? wanted : SCRIPTS)
+  for (const script of selectedNames.length > 0 ? selectedNames : BENCHMARKS)
     if (!run('npx', 'tsx', `bench/${script}.ts`)) process.exitCode = 1;
 } else process.exitCode = 1;
 

@@ -4,7 +4,13 @@
  * package. Run: npx tsx bench/memory.ts
  */
 import { execFileSync } from 'node:child_process';
-import { isInstalled, type ServerProcess, startRedis, startTidelock, usage } from './part/server-process.ts';
+import {
+  isInstalled,
+  readProcessUsage,
+  type ServerProcess,
+  startRedis,
+  startTidelock,
+} from './part/server-process.ts';
 import { printTable } from './part/table.ts';
 
 if (!isInstalled('redis-benchmark') || !isInstalled('redis-server')) {
@@ -14,7 +20,7 @@ if (!isInstalled('redis-benchmark') || !isInstalled('redis-server')) {
 
 const KEYS = 1_000_000;
 /** Keys in redis-benchmark's format, and values of the same length. */
-const FILL = Buffer.from(
+const FILL_REQUESTS = Buffer.from(
   Array.from({ length: KEYS }, (_, i) => {
     const number = String(i).padStart(12, '0');
     return `*3\r\n$3\r\nSET\r\n$16\r\nkey:${number}\r\n$16\r\nval:${number}\r\n`;
@@ -23,24 +29,29 @@ const FILL = Buffer.from(
 
 function fill(server: ServerProcess): number {
   execFileSync('redis-cli', ['-p', String(server.port), '--pipe'], {
-    input: FILL,
+    input: FILL_REQUESTS,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
-  return usage(server.pid).residentMiB;
+  return readProcessUsage(server.pid).residentMiB;
 }
 
 function overwrite(server: ServerProcess): number {
   const load = `-p ${server.port} -c 50 -n ${2 * KEYS} -P 16 -r ${KEYS} -q SET key:__rand_int__ val:__rand_int__`;
   execFileSync('redis-benchmark', load.split(' '), { stdio: 'ignore' });
-  return usage(server.pid).residentMiB;
+  return readProcessUsage(server.pid).residentMiB;
 }
 
-const ours = await startTidelock();
-const theirs = await startRedis();
-const row = { against: 'redis-server', unit: 'MiB', better: 'lower', reach: 1.6 } as const;
+const tidelockServer = await startTidelock();
+const redisServer = await startRedis();
+const rowDefaults = { against: 'redis-server', unit: 'MiB', better: 'lower', reach: 1.6 } as const;
 printTable('Resident memory, a million small keys', [
-  { what: 'each set once', ours: fill(ours), peer: fill(theirs), ...row },
-  { what: 'then overwritten at random', ours: overwrite(ours), peer: overwrite(theirs), ...row },
+  { what: 'each set once', ours: fill(tidelockServer), peer: fill(redisServer), ...rowDefaults },
+  {
+    what: 'then overwritten at random',
+    ours: overwrite(tidelockServer),
+    peer: overwrite(redisServer),
+    ...rowDefaults,
+  },
 ]);
-for (const server of [ours, theirs]) server.stop();
+for (const server of [tidelockServer, redisServer]) server.stop();
 process.exit(0);

@@ -33,26 +33,26 @@ const engine = new Engine({ compat: 'redis-7.0' });
 const server = await startRedis();
 const client = new Redis(server.port);
 
-async function theirMicros(script: string): Promise<number> {
+async function measureRedisMicros(script: string): Promise<number> {
   await client.config('RESETSTAT');
   await client.eval(script, 0);
   return Number(/cmdstat_eval:calls=1,usec=(\d+)/.exec(await client.info('commandstats'))?.[1]);
 }
 
-function ourMicros(script: string): number {
+function measureTidelockMicros(script: string): number {
   const start = performance.now();
   engine.eval(script);
   return (performance.now() - start) * 1000;
 }
 
 async function measure({ name, script }: Operation): Promise<Row> {
-  const times = Math.ceil((SCRIPT_MICROS * 100) / (await theirMicros(script(100))));
+  const times = Math.ceil((SCRIPT_MICROS * 100) / (await measureRedisMicros(script(100))));
   const source = script(times);
   let [ours, peer] = [Infinity, Infinity];
   for (let i = 0; i < WARM_UPS; i++) engine.eval(source);
   for (let i = 0; i < ROUNDS; i++) {
-    ours = Math.min(ours, ourMicros(source));
-    peer = Math.min(peer, await theirMicros(source));
+    ours = Math.min(ours, measureTidelockMicros(source));
+    peer = Math.min(peer, await measureRedisMicros(source));
   }
   return {
     what: name,

@@ -71,49 +71,57 @@ async function repeat<Result>(run: () => Promise<Result>): Promise<Result[]> {
   return results;
 }
 
-const strings = new Engine();
-for (let i = 0; i < KEYS; i++) strings.call('SET', `key:${padded(i)}`, `val:${padded(i)}`);
-let next = 0;
-const saved = await repeat(() =>
-  save(strings, () => strings.call('SET', `key:${padded((next += 7919) % KEYS)}`, 'changed')),
+const stringsEngine = new Engine();
+for (let i = 0; i < KEYS; i++) stringsEngine.call('SET', `key:${padded(i)}`, `val:${padded(i)}`);
+let nextKeyIndex = 0;
+const saveTimings = await repeat(() =>
+  save(stringsEngine, () =>
+    stringsEngine.call('SET', `key:${padded((nextKeyIndex += 7919) % KEYS)}`, 'changed'),
+  ),
 );
-const loaded = await repeat(load);
-const redis = await repeat(runRedis);
-await strings.close();
+const loadTimesMs = await repeat(load);
+const redisTimings = await repeat(runRedis);
+await stringsEngine.close();
 
-const large = new Engine();
+const largeValueEngine = new Engine();
 for (let i = 0; i < KEYS; i += 10)
-  large.call(
+  largeValueEngine.call(
     'ZADD',
     'z',
     ...Array.from({ length: 10 }, (_, j) => [(i + j) % 9973, `member:${i + j}`]).flat(),
   );
-const savedLarge = await repeat(() =>
-  save(large, () => large.call('ZINCRBY', 'z', 1, `member:${(next += 7919) % KEYS}`)),
+const largeSaveTimings = await repeat(() =>
+  save(largeValueEngine, () =>
+    largeValueEngine.call('ZINCRBY', 'z', 1, `member:${(nextKeyIndex += 7919) % KEYS}`),
+  ),
 );
-await large.close();
+await largeValueEngine.close();
 
-const pause = { peer: 10, against: 'the limit', unit: 'ms', better: 'lower', reach: 1 } as const;
+const pauseRowDefaults = { peer: 10, against: 'the limit', unit: 'ms', better: 'lower', reach: 1 } as const;
 printTable('Snapshots (1 M strings of 16 + 16 bytes; medians of 3)', [
   {
     what: 'save, while others write',
-    ours: median(saved.map(({ totalMs }) => totalMs)),
-    peer: median(redis.map(({ saveMs }) => saveMs)),
+    ours: median(saveTimings.map(({ totalMs }) => totalMs)),
+    peer: median(redisTimings.map(({ saveMs }) => saveMs)),
     against: 'BGSAVE',
     unit: 'ms',
     better: 'lower',
     reach: 1,
   },
-  { what: 'longest pause meanwhile', ours: median(saved.map(({ pauseMs }) => pauseMs)), ...pause },
+  {
+    what: 'longest pause meanwhile',
+    ours: median(saveTimings.map(({ pauseMs }) => pauseMs)),
+    ...pauseRowDefaults,
+  },
   {
     what: 'the same, one sorted set of 1 M',
-    ours: median(savedLarge.map(({ pauseMs }) => pauseMs)),
-    ...pause,
+    ours: median(largeSaveTimings.map(({ pauseMs }) => pauseMs)),
+    ...pauseRowDefaults,
   },
   {
     what: 'load',
-    ours: median(loaded),
-    peer: median(redis.map(({ loadMs }) => loadMs)),
+    ours: median(loadTimesMs),
+    peer: median(redisTimings.map(({ loadMs }) => loadMs)),
     against: 'redis-server',
     unit: 'ms',
     better: 'lower',

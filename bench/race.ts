@@ -4,11 +4,11 @@
  */
 import { Redis } from 'ioredis';
 
-const built = new URL('../dist/race.js', import.meta.url).href;
-const { explore } = (await import(built)) as typeof import('tidelock/race');
+const builtRaceUrl = new URL('../dist/race.js', import.meta.url).href;
+const { explore } = (await import(builtRaceUrl)) as typeof import('tidelock/race');
 
 const ROUNDS = 7;
-const shared = new Redis({ lazyConnect: true });
+const sharedClient = new Redis({ lazyConnect: true });
 const store = { total: 0, add: async () => ++store.total };
 
 async function fiveTimes(step: () => Promise<unknown>): Promise<void> {
@@ -18,13 +18,15 @@ async function fiveTimes(step: () => Promise<unknown>): Promise<void> {
 /** Two callers with five conflicting steps each have 252 interleavings, none of which can be skipped. */
 const CASES: Readonly<Record<string, (redis: Redis) => Promise<unknown>>> = {
   'a new ioredis client for each caller': (redis) => redis.incr('total'),
-  "the application's own client": () => shared.incr('total'),
+  "the application's own client": () => sharedClient.incr('total'),
   'a mock in `steps`': () => store.add(),
 };
 
 for (const [name, step] of Object.entries(CASES)) {
   const caller = () =>
-    step.length > 0 ? (redis: Redis) => fiveTimes(() => step(redis)) : () => fiveTimes(() => step(shared));
+    step.length > 0
+      ? (redis: Redis) => fiveTimes(() => step(redis))
+      : () => fiveTimes(() => step(sharedClient));
   let bestMs = Number.POSITIVE_INFINITY;
   for (let round = 0; round < ROUNDS; round++) {
     const before = process.cpuUsage();
@@ -41,9 +43,12 @@ for (const [name, step] of Object.entries(CASES)) {
 }
 
 // With shared variables, the same two callers on one client have 924 more schedules.
-const counting = () => () => fiveTimes(() => shared.incr('total'));
+const createCounterScenario = () => () => fiveTimes(() => sharedClient.incr('total'));
 const startedAt = performance.now();
-const { tried, isComplete } = await explore({ clients: [counting(), counting()], seconds: 60 });
+const { tried, isComplete } = await explore({
+  clients: [createCounterScenario(), createCounterScenario()],
+  seconds: 60,
+});
 const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
 console.log(
   `${isComplete ? 'a complete' : 'an incomplete'} search with shared variables: ${tried} schedules in ${seconds} s`,

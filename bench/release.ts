@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Engine as EngineType } from 'tidelock';
-import { commandRows, fillingRequests } from './part/command-row.ts';
+import { commandRows, createSeedRequests } from './part/command-row.ts';
 import { OPERATIONS, type Operation } from './part/operation-row.ts';
 import { median, printWorst, type Row } from './part/table.ts';
 
@@ -24,7 +24,7 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const only = new RegExp(values.only, 'i');
+const rowFilter = new RegExp(values.only, 'i');
 
 /** Elements, or bytes, of the values that commands work on. */
 const SIZE = 1000;
@@ -34,12 +34,12 @@ const ROUND_MS = 1;
 const WARM_ROUNDS = 30;
 
 /** Repeats an operation `times` times. */
-type Work = (engine: EngineType, times: number) => void;
+type Workload = (engine: EngineType, times: number) => void;
 /** The values for the first and the second build. */
 type Pair<Value> = readonly [Value, Value];
 
 /** An error reply is thrown, and capturing its stack takes most of its time. */
-function callsOf(row: string): Work {
+function createCommandWorkload(row: string): Workload {
   const requests = row.split(' ; ').map((text) => text.split(' ') as [string, ...string[]]);
   return (engine, times) => {
     for (let i = 0; i < times; i++)
@@ -54,29 +54,29 @@ function callsOf(row: string): Work {
  * Uses the same script source for any number of repetitions, because a new one would be compiled again and start in the
  * interpreter.
  */
-function runsOf({ script }: Operation): Work {
+function createScriptWorkload({ script }: Operation): Workload {
   const text = script('tonumber(ARGV[1])');
   return (engine, times) => engine.eval(text, [], [times]);
 }
 
-const works = new Map<string, Work>([
-  ...OPERATIONS.map((row): [string, Work] => [row.name, runsOf(row)]),
+const workloadsByName = new Map<string, Workload>([
+  ...OPERATIONS.map((row): [string, Workload] => [row.name, createScriptWorkload(row)]),
   ...commandRows(SIZE)
     .filter((row) => !row.includes('dump:'))
-    .map((row): [string, Work] => [row, callsOf(row)]),
+    .map((row): [string, Workload] => [row, createCommandWorkload(row)]),
 ]);
-const names = [...works.keys()].filter((name) => only.test(name));
+const names = [...workloadsByName.keys()].filter((name) => rowFilter.test(name));
 
-async function engineOf(directory: string): Promise<EngineType> {
+async function loadEngine(directory: string): Promise<EngineType> {
   const { Engine } = (await import(
     pathToFileURL(join(directory, 'index.js')).href
   )) as typeof import('tidelock');
   const engine = new Engine({ compat: 'redis-7.0' });
-  for (const [name, ...args] of fillingRequests(SIZE)) engine.call(name as string, ...args);
+  for (const [name, ...args] of createSeedRequests(SIZE)) engine.call(name as string, ...args);
   return engine;
 }
 
-function millisOf(work: Work, engine: EngineType, times: number): number {
+function measureMs(work: Workload, engine: EngineType, times: number): number {
   const start = performance.now();
   work(engine, times);
   return performance.now() - start;
@@ -91,10 +91,10 @@ function medianPair(pairs: readonly Pair<number>[]): Pair<number> {
 }
 
 /** Returns how many repetitions fill a round, once the work has stopped getting faster. */
-function warmUp(work: Work, engines: Pair<EngineType>): number {
+function warmUp(work: Workload, engines: Pair<EngineType>): number {
   let times = 1;
   for (let full = 0; full < WARM_ROUNDS && times < 1e7; full++)
-    if (Math.max(...engines.map((engine) => millisOf(work, engine, times))) < ROUND_MS) {
+    if (Math.max(...engines.map((engine) => measureMs(work, engine, times))) < ROUND_MS) {
       times *= 2;
       full = 0;
     }
@@ -102,9 +102,9 @@ function warmUp(work: Work, engines: Pair<EngineType>): number {
 }
 
 /** Returns the µs per repetition. */
-function measure(work: Work, engines: Pair<EngineType>): Pair<number> {
+function measure(work: Workload, engines: Pair<EngineType>): Pair<number> {
   const times = warmUp(work, engines);
-  const micros = (side: 0 | 1): number => (millisOf(work, engines[side], times) / times) * 1000;
+  const micros = (side: 0 | 1): number => (measureMs(work, engines[side], times) / times) * 1000;
   // Runs in both orders, because the second build finds a warmer CPU.
   const round = (): Pair<number> => {
     const before = micros(0);
@@ -115,11 +115,11 @@ function measure(work: Work, engines: Pair<EngineType>): Pair<number> {
 }
 
 async function measureAll([first, second]: Pair<string>): Promise<Pair<number>[]> {
-  const engines = [await engineOf(first), await engineOf(second)] as const;
-  return names.map((name) => measure(works.get(name) as Work, engines));
+  const engines = [await loadEngine(first), await loadEngine(second)] as const;
+  return names.map((name) => measure(workloadsByName.get(name) as Workload, engines));
 }
 
-function inProcess(directories: Pair<string>): Pair<number>[] {
+function measureInChildProcess(directories: Pair<string>): Pair<number>[] {
   const args = [
     ...process.execArgv,
     process.argv[1] as string,
@@ -135,9 +135,9 @@ function inProcess(directories: Pair<string>): Pair<number>[] {
  * Uses two processes, each of which loads a different build first, because some rows depend on where their data is in
  * memory.
  */
-function inBothOrders([ours, other]: Pair<string>): Pair<number>[] {
-  const swapped = inProcess([other, ours]);
-  return inProcess([ours, other]).map(([oursFirst, otherSecond], i) => {
+function measureInBothOrders([ours, other]: Pair<string>): Pair<number>[] {
+  const swapped = measureInChildProcess([other, ours]);
+  return measureInChildProcess([ours, other]).map(([oursFirst, otherSecond], i) => {
     const [otherFirst, oursSecond] = swapped[i] as Pair<number>;
     return [Math.sqrt(oursFirst * oursSecond), Math.sqrt(otherFirst * otherSecond)];
   });
@@ -149,7 +149,7 @@ function compare(released: string): void {
   try {
     cpSync(released, other, { recursive: true });
     writeFileSync(join(other, 'package.json'), '{ "type": "module" }');
-    const runs = Array.from({ length: Number(values.runs) }, () => inBothOrders(['dist', other]));
+    const runs = Array.from({ length: Number(values.runs) }, () => measureInBothOrders(['dist', other]));
     const rows = names.map((what, i): Row => {
       const [ours, peer] = medianPair(runs.map((run) => run[i] as Pair<number>));
       return { what, ours, peer, unit: 'µs', against: 'other build', better: 'lower', reach: 1.03 };

@@ -31,7 +31,7 @@ const CALLS: Readonly<Record<string, Call>> = {
 };
 
 /** Warms up an engine, and returns a function that measures one round on it. */
-function ourMicros({ script, keys, args }: Call): () => number {
+function createTidelockTimer({ script, keys, args }: Call): () => number {
   const engine = new Engine();
   engine.call('SET', 'key', 'value');
   const sha = String(engine.call('SCRIPT', 'LOAD', script));
@@ -52,7 +52,7 @@ const LOADS = {
 } as const;
 
 /** Returns a function that measures one round on redis-server. */
-function theirMicros(
+function createRedisTimer(
   server: ServerProcess,
   { script, keys, args }: Call,
   load: readonly string[],
@@ -75,7 +75,10 @@ function theirMicros(
 const ROUNDS = 25;
 
 /** Interleaves rounds of both sides and takes the best of each, because other load on the machine can only add time. */
-function inTurn(ours: () => number, theirs: () => number): { readonly ours: number; readonly peer: number } {
+function measureInterleaved(
+  ours: () => number,
+  theirs: () => number,
+): { readonly ours: number; readonly peer: number } {
   const rounds = Array.from({ length: ROUNDS }, () => ({ ours: ours(), peer: theirs() }));
   const best = (side: 'ours' | 'peer'): number => Math.min(...rounds.map((round) => round[side]));
   return { ours: best('ours'), peer: best('peer') };
@@ -87,7 +90,7 @@ if (isInstalled('redis-server') && isInstalled('redis-benchmark')) {
     const rows = Object.entries(CALLS).map(
       ([what, call]): Row => ({
         what,
-        ...inTurn(ourMicros(call), theirMicros(server, call, load)),
+        ...measureInterleaved(createTidelockTimer(call), createRedisTimer(server, call, load)),
         unit: 'µs',
         against: 'redis-server, its usec_per_call',
         better: 'lower',
@@ -100,35 +103,35 @@ if (isInstalled('redis-server') && isInstalled('redis-benchmark')) {
 } else console.log('skipped: redis-server and redis-benchmark are not installed');
 
 /** Appends a unique comment, so that the script misses every cache but does the same work. */
-const fresh = (source: string, i: number): string => `${source}\n-- ${i}`;
+const makeUnique = (source: string, i: number): string => `${source}\n-- ${i}`;
 const engine = new Engine();
-const require = (path: string): string =>
+const readPackageFile = (path: string): string =>
   readFileSync(new URL(`../node_modules/${path}`, import.meta.url), 'utf8');
 
 /** Number of scripts to compile before measuring, so that V8 has optimised the compiler. */
 const WARM_UPS = 800;
 /** The result is the lowest of the rounds' medians, because other load on the machine can only add time. */
 const COMPILE_ROUNDS = 10;
-const SCRIPTS_A_ROUND = 60;
+const SCRIPTS_PER_ROUND = 60;
 
 function compileMs(source: string): number {
-  const times = Array.from({ length: WARM_UPS + COMPILE_ROUNDS * SCRIPTS_A_ROUND }, (_, i) => {
+  const times = Array.from({ length: WARM_UPS + COMPILE_ROUNDS * SCRIPTS_PER_ROUND }, (_, i) => {
     const start = performance.now();
-    engine.call('SCRIPT', 'LOAD', fresh(source, i));
+    engine.call('SCRIPT', 'LOAD', makeUnique(source, i));
     return performance.now() - start;
   });
   return Math.min(
     ...Array.from({ length: COMPILE_ROUNDS }, (_, round) => {
-      const from = WARM_UPS + round * SCRIPTS_A_ROUND;
-      return median(times.slice(from, from + SCRIPTS_A_ROUND));
+      const from = WARM_UPS + round * SCRIPTS_PER_ROUND;
+      return median(times.slice(from, from + SCRIPTS_PER_ROUND));
     }),
   );
 }
 
 /** The Lua source from one of BullMQ's modules, which is the text between its backticks. */
 const queueScript =
-  /content = `([\s\S]*?)`/.exec(require('bullmq/dist/cjs/scripts/moveToDelayed-11.js'))?.[1] ?? '';
-const lines = (source: string): string => `${source.trim().split('\n').length} lines`;
+  /content = `([\s\S]*?)`/.exec(readPackageFile('bullmq/dist/cjs/scripts/moveToDelayed-11.js'))?.[1] ?? '';
+const formatLineCount = (source: string): string => `${source.trim().split('\n').length} lines`;
 
 function firstScriptMs(): number {
   const text = `import('./dist/index.js').then(({ Engine }) => {
@@ -141,16 +144,21 @@ function firstScriptMs(): number {
   );
 }
 
-const limit = { unit: 'ms', against: 'limit', better: 'lower', reach: 1 } as const;
+const limitRowDefaults = { unit: 'ms', against: 'limit', better: 'lower', reach: 1 } as const;
 printTable('Compiling', [
-  { what: `token bucket, ${lines(TOKEN_BUCKET)}, warm`, ours: compileMs(TOKEN_BUCKET), peer: 1, ...limit },
   {
-    what: `BullMQ's moveToDelayed, ${lines(queueScript)}, warm`,
+    what: `token bucket, ${formatLineCount(TOKEN_BUCKET)}, warm`,
+    ours: compileMs(TOKEN_BUCKET),
+    peer: 1,
+    ...limitRowDefaults,
+  },
+  {
+    what: `BullMQ's moveToDelayed, ${formatLineCount(queueScript)}, warm`,
     ours: compileMs(queueScript),
     peer: 10,
-    ...limit,
+    ...limitRowDefaults,
   },
-  { what: 'first script of a process', ours: firstScriptMs(), peer: 50, ...limit },
+  { what: 'first script of a process', ours: firstScriptMs(), peer: 50, ...limitRowDefaults },
 ]);
 
 /** The duration of the n-th call of a new script, in microseconds. This is the cost that a test suite sees. */
@@ -158,7 +166,7 @@ function nthCallMicros(n: number): number {
   const { keys, args } = CALLS['token bucket'] as Call;
   return median(
     Array.from({ length: 40 }, (_, i) => {
-      const script = fresh(TOKEN_BUCKET, 1e6 * n + i);
+      const script = makeUnique(TOKEN_BUCKET, 1e6 * n + i);
       for (let call = 1; call < n; call++) engine.eval(script, keys, args);
       const start = performance.now();
       engine.eval(script, keys, args);
@@ -169,14 +177,14 @@ function nthCallMicros(n: number): number {
 console.log('\nThe first calls of a fresh token bucket, µs (the first compiles it)');
 for (const n of [1, 2, 10, 100]) console.log(`  call ${n}: ${nthCallMicros(n).toFixed(0)}`);
 
-const DISTINCT = 10_000;
-const many = new Engine();
+const DISTINCT_SCRIPT_COUNT = 10_000;
+const manyScriptsEngine = new Engine();
 const rssMiB = (): number => process.memoryUsage().rss / 2 ** 20;
 const beforeMiB = rssMiB();
 const spans: number[] = [];
-for (let i = 0; i < DISTINCT; i++) {
+for (let i = 0; i < DISTINCT_SCRIPT_COUNT; i++) {
   const start = performance.now();
-  many.eval(`return ${i} + redis.call('INCR', KEYS[1])`, ['n']);
+  manyScriptsEngine.eval(`return ${i} + redis.call('INCR', KEYS[1])`, ['n']);
   spans.push(performance.now() - start);
 }
 printTable('10,000 distinct EVALs', [

@@ -6,7 +6,13 @@
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { COMPARE_AND_DELETE, RETURN_ONE, TOKEN_BUCKET } from './part/script-source.ts';
-import { isInstalled, type ServerProcess, startRedis, startTidelock, usage } from './part/server-process.ts';
+import {
+  isInstalled,
+  readProcessUsage,
+  type ServerProcess,
+  startRedis,
+  startTidelock,
+} from './part/server-process.ts';
 import { median, printTable, type Row } from './part/table.ts';
 
 if (!isInstalled('redis-benchmark') || !isInstalled('redis-server')) {
@@ -17,42 +23,42 @@ const { values } = parseArgs({
   options: { runs: { type: 'string', default: '3' }, only: { type: 'string', default: '' } },
 });
 const RUNS = Number(values.runs);
-const ONLY = new RegExp(values.only);
+const ROW_FILTER = new RegExp(values.only);
 
-interface Measured {
+interface Measurement {
   readonly perSecond: number;
   readonly cpuMicros: number;
 }
 
-const REQUESTS: Readonly<Record<number, number>> = { 1: 60_000, 16: 300_000 };
+const REQUESTS_BY_PIPELINE_DEPTH: Readonly<Record<number, number>> = { 1: 60_000, 16: 300_000 };
 const KEYS = 100_000;
 
 function benchmark({ port }: ServerProcess, pipeline: number, words: readonly string[]): string {
-  const requests = REQUESTS[pipeline] as number;
+  const requests = REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number;
   const numbers = { '-p': port, '-c': 50, '-n': requests, '-P': pipeline, '-r': KEYS };
   const args = [...Object.entries(numbers).flat().map(String), '--csv', ...words];
   return execFileSync('redis-benchmark', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 }
 
-function run(server: ServerProcess, pipeline: number, words: readonly string[]): Measured {
-  const before = usage(server.pid).cpuSeconds;
+function run(server: ServerProcess, pipeline: number, words: readonly string[]): Measurement {
+  const before = readProcessUsage(server.pid).cpuSeconds;
   const last = benchmark(server, pipeline, words).trim().split('\n').at(-1) as string;
   const perSecond = Number(/","([\d.]+)"/.exec(last)?.[1]);
-  const cpuSeconds = usage(server.pid).cpuSeconds - before;
-  return { perSecond, cpuMicros: (cpuSeconds * 1e6) / (REQUESTS[pipeline] as number) };
+  const cpuSeconds = readProcessUsage(server.pid).cpuSeconds - before;
+  return { perSecond, cpuMicros: (cpuSeconds * 1e6) / (REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number) };
 }
 
-function load(server: ServerProcess, script: string): string {
+function loadScript(server: ServerProcess, script: string): string {
   return execFileSync('redis-cli', ['-p', String(server.port), 'SCRIPT', 'LOAD', script], {
     encoding: 'utf8',
   }).trim();
 }
 
-const ours = await startTidelock();
-const theirs = await startRedis();
-const sha = [RETURN_ONE, COMPARE_AND_DELETE, TOKEN_BUCKET].map((script) => {
-  load(theirs, script);
-  return load(ours, script);
+const tidelockServer = await startTidelock();
+const redisServer = await startRedis();
+const scriptShas = [RETURN_ONE, COMPARE_AND_DELETE, TOKEN_BUCKET].map((script) => {
+  loadScript(redisServer, script);
+  return loadScript(tidelockServer, script);
 }) as [string, string, string];
 
 const rows: Row[] = [];
@@ -63,12 +69,13 @@ function compare(
   reach: number,
   cpuReach?: number,
 ): void {
-  if (!ONLY.test(what)) return;
+  if (!ROW_FILTER.test(what)) return;
   const pairs = Array.from(
     { length: RUNS + 1 },
-    () => [run(ours, pipeline, words), run(theirs, pipeline, words)] as const,
+    () => [run(tidelockServer, pipeline, words), run(redisServer, pipeline, words)] as const,
   ).slice(1); // The first warms up.
-  const of = (side: 0 | 1, field: keyof Measured): number => median(pairs.map((pair) => pair[side][field]));
+  const of = (side: 0 | 1, field: keyof Measurement): number =>
+    median(pairs.map((pair) => pair[side][field]));
   rows.push({
     what,
     ours: of(0, 'perSecond'),
@@ -90,19 +97,19 @@ function compare(
     });
 }
 
-const SIMPLE: readonly (readonly [string, readonly string[]])[] = [
+const SIMPLE_COMMANDS: readonly (readonly [string, readonly string[]])[] = [
   ['GET', ['GET', 'key:__rand_int__']],
   ['SET', ['SET', 'key:__rand_int__', 'value']],
   ['INCR', ['INCR', 'counter:__rand_int__']],
   ['LPUSH', ['LPUSH', 'list', 'value']],
   ['HSET', ['HSET', 'hash', 'field:__rand_int__', 'value']],
 ];
-const PAIRS = Array.from({ length: 10 }, (_, i) => [`key${i}:__rand_int__`, 'value']).flat();
-const MORE: readonly (readonly [string, readonly string[]])[] = [
+const MSET_PAIRS = Array.from({ length: 10 }, (_, i) => [`key${i}:__rand_int__`, 'value']).flat();
+const DATA_TYPE_COMMANDS: readonly (readonly [string, readonly string[]])[] = [
   ['SADD', ['SADD', 'set', 'element:__rand_int__']],
   ['SPOP', ['SPOP', 'many']],
   ['LRANGE, 100 elements', ['LRANGE', 'list', '0', '99']],
-  ['MSET, 10 keys', ['MSET', ...PAIRS]],
+  ['MSET, 10 keys', ['MSET', ...MSET_PAIRS]],
   ['ZADD', ['ZADD', 'zset', '__rand_int__', 'member:__rand_int__']],
   ['ZPOPMIN', ['ZPOPMIN', 'ranked']],
   ['SETBIT', ['SETBIT', 'bits:__rand_int__', '7', '1']],
@@ -116,33 +123,38 @@ const MORE: readonly (readonly [string, readonly string[]])[] = [
  * Fills the collections with more than the runs take from them. redis-benchmark can't do that reliably: it seeds its
  * numbers with the time XOR its process ID, so successive runs often add the same members again.
  */
-const FILL = `for i = 1, tonumber(ARGV[1]) do
+const FILL_SCRIPT = `for i = 1, tonumber(ARGV[1]) do
   redis.call('LPUSH', 'list', 'value')
   redis.call('SADD', 'many', string.format('element:%012d', i))
   redis.call('ZADD', 'ranked', math.random(1e8), string.format('member:%012d', i))
 end`;
-for (const [name, words] of SIMPLE) compare(`-P 1 ${name}`, 1, words, 0.95, 1.4);
-for (const [name, words] of SIMPLE) compare(`-P 16 ${name}`, 16, words, 1, 1);
-if (MORE.some(([name]) => /POP|LRANGE/.test(name) && ONLY.test(`-P 16 ${name}`)))
-  for (const server of [ours, theirs])
+for (const [name, words] of SIMPLE_COMMANDS) compare(`-P 1 ${name}`, 1, words, 0.95, 1.4);
+for (const [name, words] of SIMPLE_COMMANDS) compare(`-P 16 ${name}`, 16, words, 1, 1);
+if (DATA_TYPE_COMMANDS.some(([name]) => /POP|LRANGE/.test(name) && ROW_FILTER.test(`-P 16 ${name}`)))
+  for (const server of [tidelockServer, redisServer])
     execFileSync('redis-cli', [
       '-p',
       String(server.port),
       'EVAL',
-      FILL,
+      FILL_SCRIPT,
       '0',
-      String((RUNS + 2) * (REQUESTS[16] as number)),
+      String((RUNS + 2) * (REQUESTS_BY_PIPELINE_DEPTH[16] as number)),
     ]);
-for (const [name, words] of MORE) compare(`-P 16 ${name}`, 16, words, 1, 1.1);
-compare('-P 16 EVALSHA return 1', 16, ['EVALSHA', sha[0], '0'], 1);
-compare('-P 16 EVALSHA compare-and-delete', 16, ['EVALSHA', sha[1], '1', 'lock:__rand_int__', 'mine'], 1.2);
+for (const [name, words] of DATA_TYPE_COMMANDS) compare(`-P 16 ${name}`, 16, words, 1, 1.1);
+compare('-P 16 EVALSHA return 1', 16, ['EVALSHA', scriptShas[0], '0'], 1);
+compare(
+  '-P 16 EVALSHA compare-and-delete',
+  16,
+  ['EVALSHA', scriptShas[1], '1', 'lock:__rand_int__', 'mine'],
+  1.2,
+);
 compare(
   '-P 16 EVALSHA token bucket',
   16,
-  ['EVALSHA', sha[2], '1', 'bucket:__rand_int__', '100', '10', '1000', '1'],
+  ['EVALSHA', scriptShas[2], '1', 'bucket:__rand_int__', '100', '10', '1000', '1'],
   3,
 );
 printTable('The server, redis-benchmark -c 50', rows);
-ours.stop();
-theirs.stop();
+tidelockServer.stop();
+redisServer.stop();
 process.exit(0);

@@ -43,7 +43,7 @@ interface ServerTimes {
 }
 
 /** Times a new server from its start to its first reply, and then its first EVAL. */
-async function serverTimes(): Promise<ServerTimes> {
+async function measureServerTimes(): Promise<ServerTimes> {
   const start = performance.now();
   const server = spawn(process.execPath, ['dist/cli.js', 'serve', '--port', '0'], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -67,31 +67,33 @@ async function serverTimes(): Promise<ServerTimes> {
   return { answerMs, scriptMs };
 }
 
-const runs: Record<string, number[]> = {};
-const servers: ServerTimes[] = [];
+const timesMsByProgram: Record<string, number[]> = {};
+const serverTimings: ServerTimes[] = [];
 for (let run = 0; run < RUNS; run++) {
   for (const [name, program] of Object.entries(PROGRAMS)) {
-    (runs[name] ??= []).push(runMs(program));
-    (runs[`${name}, kept`] ??= []).push(runMs(program, { NODE_COMPILE_CACHE: join(directory, name) }));
+    (timesMsByProgram[name] ??= []).push(runMs(program));
+    (timesMsByProgram[`${name}, kept`] ??= []).push(
+      runMs(program, { NODE_COMPILE_CACHE: join(directory, name) }),
+    );
   }
-  if (run % 3 === 0) servers.push(await serverTimes());
+  if (run % 3 === 0) serverTimings.push(await measureServerTimes());
 }
 rmSync(directory, { recursive: true });
 
-const shortest = (name: string): number => Math.min(...(runs[name] as number[]));
-const node = shortest('node');
-const answerMs = Math.min(...servers.map((each) => each.answerMs)) - node;
-const scriptMs = Math.min(...servers.map((each) => each.scriptMs));
-const [command, mock] = [shortest('command') - node, shortest('mock') - node];
+const shortestMs = (name: string): number => Math.min(...(timesMsByProgram[name] as number[]));
+const nodeStartMs = shortestMs('node');
+const answerMs = Math.min(...serverTimings.map((each) => each.answerMs)) - nodeStartMs;
+const scriptMs = Math.min(...serverTimings.map((each) => each.scriptMs));
+const [command, mock] = [shortestMs('command') - nodeStartMs, shortestMs('mock') - nodeStartMs];
 const [script, mockScript] = [
-  shortest('script') - shortest('command'),
-  shortest('mockScript') - shortest('mock'),
+  shortestMs('script') - shortestMs('command'),
+  shortestMs('mockScript') - shortestMs('mock'),
 ];
 
-const [keptNode, keptCommand] = [shortest('node, kept'), shortest('command, kept')];
+const [keptNode, keptCommand] = [shortestMs('node, kept'), shortestMs('command, kept')];
 
 /** Builds a row from a time and its limit. */
-const within = (what: string, ours: number, peer: number): Row => ({
+const buildLimitRow = (what: string, ours: number, peer: number): Row => ({
   what,
   ours,
   peer,
@@ -100,14 +102,18 @@ const within = (what: string, ours: number, peer: number): Row => ({
   better: 'lower',
   reach: 1,
 });
-const mocked = { against: 'ioredis-mock', unit: 'ms', better: 'lower', reach: 0.5 } as const;
-printTable(`The first moments of a process, over Node alone (${node.toFixed(0)} ms)`, [
-  within('import to the first reply', command, 20),
-  { what: 'import to the first reply', ours: command, peer: mock, ...mocked },
-  within('the first EVAL after that', script, 15),
-  { what: 'the first EVAL after that', ours: script, peer: mockScript, ...mocked },
-  within('import to the first reply, with NODE_COMPILE_CACHE', keptCommand - keptNode, 20),
-  within('the first EVAL after that, with NODE_COMPILE_CACHE', shortest('script, kept') - keptCommand, 15),
-  within('tidelock serve: to the first answer', answerMs, 50),
-  within('tidelock serve: the first EVAL, once idle', scriptMs, 5),
+const mockRowDefaults = { against: 'ioredis-mock', unit: 'ms', better: 'lower', reach: 0.5 } as const;
+printTable(`The first moments of a process, over Node alone (${nodeStartMs.toFixed(0)} ms)`, [
+  buildLimitRow('import to the first reply', command, 20),
+  { what: 'import to the first reply', ours: command, peer: mock, ...mockRowDefaults },
+  buildLimitRow('the first EVAL after that', script, 15),
+  { what: 'the first EVAL after that', ours: script, peer: mockScript, ...mockRowDefaults },
+  buildLimitRow('import to the first reply, with NODE_COMPILE_CACHE', keptCommand - keptNode, 20),
+  buildLimitRow(
+    'the first EVAL after that, with NODE_COMPILE_CACHE',
+    shortestMs('script, kept') - keptCommand,
+    15,
+  ),
+  buildLimitRow('tidelock serve: to the first answer', answerMs, 50),
+  buildLimitRow('tidelock serve: the first EVAL, once idle', scriptMs, 5),
 ]);

@@ -13,7 +13,7 @@ import { streamId } from '../src/base/structs/stream-id.ts';
 import { StreamLog } from '../src/base/structs/stream-log.ts';
 
 const MILLION = 1_000_000;
-const wanted = process.argv[2] ?? '';
+const sectionFilter = process.argv[2] ?? '';
 
 /** Returns a flat string, as the wire decoder does. Equal keys that are created separately are different objects. */
 const keyOf = (i: number): ByteString =>
@@ -34,12 +34,12 @@ function permutation(size: number): Int32Array {
 
 /** Stores a result, so that the optimiser can't remove the code that computed it. */
 let sink: unknown;
-function use(value: unknown): void {
+function keepResult(value: unknown): void {
   if (value !== sink) sink = value;
 }
 
 /** Returns the nanoseconds per operation, for a run of `count` operations. */
-function time(count: number, run: () => void): number {
+function measureNanos(count: number, run: () => void): number {
   const start = performance.now();
   run();
   return ((performance.now() - start) * 1e6) / count;
@@ -60,31 +60,31 @@ function print(title: string, peer: string, rows: readonly Row[]): void {
   }
 }
 
-function sectionKeyspace(): void {
+function benchKeyspace(): void {
   const keys = Array.from({ length: MILLION }, (_, i) => keyOf(i));
   const again = Array.from({ length: MILLION }, (_, i) => keyOf(i));
   const order = permutation(MILLION);
   const cold = Array.from(order, (i) => again[i] as ByteString);
   const run = (table: Dict<ByteString> | Map<ByteString, ByteString>): number[] => [
-    time(MILLION, () => {
+    measureNanos(MILLION, () => {
       for (const key of keys) table.set(key, key);
     }),
-    time(MILLION, () => {
-      for (const key of again) use(table.get(key));
+    measureNanos(MILLION, () => {
+      for (const key of again) keepResult(table.get(key));
     }),
-    time(MILLION, () => {
-      for (const key of cold) use(table.get(key));
+    measureNanos(MILLION, () => {
+      for (const key of cold) keepResult(table.get(key));
     }),
-    time(MILLION, () => {
+    measureNanos(MILLION, () => {
       for (const key of cold) table.set(key, key);
     }),
-    time(MILLION, () => {
+    measureNanos(MILLION, () => {
       for (const key of cold) {
         table.delete(key);
         table.set(key, key);
       }
     }),
-    time(MILLION, () => {
+    measureNanos(MILLION, () => {
       for (const key of cold) table.delete(key);
     }),
   ];
@@ -105,7 +105,7 @@ function sectionKeyspace(): void {
   );
 }
 
-function sectionLock(): void {
+function benchLock(): void {
   const rows: Row[] = [];
   const cycle = 10_000;
   const lock = keyOf(-1);
@@ -124,18 +124,22 @@ function sectionLock(): void {
   };
   rows.push({
     name: 'the first 10,000 cycles',
-    ours: time(cycle, () => run(dict)),
-    peer: time(cycle, () => run(map)),
+    ours: measureNanos(cycle, () => run(dict)),
+    peer: measureNanos(cycle, () => run(map)),
   });
   // A Map gets slower with every cycle, so it stops at 60,000 while ours continues to a million.
   for (let i = 0; i < 4; i++) run(map);
-  const worn = time(cycle, () => run(map));
+  const worn = measureNanos(cycle, () => run(map));
   for (let i = 0; i < 98; i++) run(dict);
-  rows.push({ name: 'the last 10,000 (Map: of 60,000)', ours: time(cycle, () => run(dict)), peer: worn });
+  rows.push({
+    name: 'the last 10,000 (Map: of 60,000)',
+    ours: measureNanos(cycle, () => run(dict)),
+    peer: worn,
+  });
   print('one lock of 500 k keys: get, set, delete', 'Map', rows);
 }
 
-function sectionSmall(): void {
+function benchSmallCollections(): void {
   const names = Array.from({ length: 5 }, (_, i) => bytes(`field${i}`));
   const value = bytes('v');
   const count = 200_000;
@@ -143,7 +147,7 @@ function sectionSmall(): void {
     const all: unknown[] = [];
     globalThis.gc?.();
     const before = process.memoryUsage();
-    const ns = time(count, () => {
+    const ns = measureNanos(count, () => {
       for (let i = 0; i < count; i++) {
         const table = fresh();
         for (const name of names) table.set(name, value);
@@ -162,14 +166,14 @@ function sectionSmall(): void {
   ]);
 }
 
-function sectionRanked(): void {
+function benchRanked(): void {
   const members = Array.from({ length: MILLION }, (_, i) => keyOf(i));
   const order = permutation(MILLION);
   const tree = new RankedTree();
   const some = 200_000;
   const rows: Row[] = [];
   const row = (name: string, count: number, run: () => void): void =>
-    void rows.push({ name, ours: time(count, run) });
+    void rows.push({ name, ours: measureNanos(count, run) });
   const memberOf = (i: number): ByteString => members[i] as ByteString;
   const scoreOf = (i: number): number => order[i] as number;
   row('insert, scores at random', MILLION, () => {
@@ -215,13 +219,13 @@ type StepRow = readonly [
   fewer?: number,
 ];
 
-function steps(count: number, step: (i: number) => unknown): number {
-  return time(count, () => {
-    for (let i = 0; i < count; i++) use(step(i));
+function measureStepNanos(count: number, step: (i: number) => unknown): number {
+  return measureNanos(count, () => {
+    for (let i = 0; i < count; i++) keepResult(step(i));
   });
 }
 
-function sectionRing(): void {
+function benchRing(): void {
   const ring = new Ring<ByteString>();
   const array: ByteString[] = [];
   const half = MILLION / 2;
@@ -246,17 +250,18 @@ function sectionRing(): void {
   for (let i = 0; i < half; i++) array.push(item);
   const measured = rows.map(([name, count, ours, theirs, fewer]) => ({
     name,
-    ours: steps(count, ours),
-    peer: steps(fewer ?? count, theirs),
+    ours: measureStepNanos(count, ours),
+    peer: measureStepNanos(fewer ?? count, theirs),
   }));
   print('list of 1 M', 'array', measured);
 }
 
-function sectionHeap(): void {
+function benchHeap(): void {
   const order = permutation(MILLION);
   const heap = new ExpiryHeap();
   const rows: Row[] = [];
-  const row = (name: string, run: () => void): void => void rows.push({ name, ours: time(MILLION, run) });
+  const row = (name: string, run: () => void): void =>
+    void rows.push({ name, ours: measureNanos(MILLION, run) });
   row('set', () => {
     for (let i = 0; i < MILLION; i++) heap.set(i, order[i] as number);
   });
@@ -264,7 +269,7 @@ function sectionHeap(): void {
     for (let i = 0; i < MILLION; i++) heap.set(order[i] as number, MILLION + i);
   });
   row('get at random', () => {
-    for (let i = 0; i < MILLION; i++) use(heap.get(order[i] as number));
+    for (let i = 0; i < MILLION; i++) keepResult(heap.get(order[i] as number));
   });
   row('set and remove a short-lived one', () => {
     for (let i = 0; i < MILLION; i++) {
@@ -278,12 +283,12 @@ function sectionHeap(): void {
   print('expiry heap of 1 M', 'none', rows);
 }
 
-function sectionStream(): void {
+function benchStream(): void {
   const log = new StreamLog();
   const fields = [bytes('field'), bytes('value-of-some-length')];
   const rows: Row[] = [];
   const row = (name: string, count: number, run: () => void): void =>
-    void rows.push({ name, ours: time(count, run) });
+    void rows.push({ name, ours: measureNanos(count, run) });
   const order = permutation(MILLION);
   row('append', MILLION, () => {
     for (let i = 0; i < MILLION; i++) log.append(streamId(1_700_000_000_000 + i, 0), fields);
@@ -300,13 +305,13 @@ function sectionStream(): void {
   print('stream of 1 M', 'none', rows);
 }
 
-function sectionGlob(): void {
+function benchGlob(): void {
   const keys = Array.from({ length: 10_000 }, (_, i) => keyOf(i));
   const best = (matches: (key: ByteString) => boolean): number => {
     let min = Number.POSITIVE_INFINITY;
     for (let pass = 0; pass < 20; pass++) {
-      const ns = time(keys.length, () => {
-        for (const key of keys) use(matches(key));
+      const ns = measureNanos(keys.length, () => {
+        for (const key of keys) keepResult(matches(key));
       });
       min = Math.min(min, ns);
     }
@@ -326,13 +331,13 @@ function sectionGlob(): void {
 }
 
 const sections = {
-  keyspace: sectionKeyspace,
-  lock: sectionLock,
-  small: sectionSmall,
-  ranked: sectionRanked,
-  ring: sectionRing,
-  heap: sectionHeap,
-  stream: sectionStream,
-  glob: sectionGlob,
+  keyspace: benchKeyspace,
+  lock: benchLock,
+  small: benchSmallCollections,
+  ranked: benchRanked,
+  ring: benchRing,
+  heap: benchHeap,
+  stream: benchStream,
+  glob: benchGlob,
 };
-for (const [name, run] of Object.entries(sections)) if (name.includes(wanted)) run();
+for (const [name, run] of Object.entries(sections)) if (name.includes(sectionFilter)) run();

@@ -10,7 +10,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { cpuSecondsOfChildren, type ServerProcess, start, startRedis, usage } from './part/server-process.ts';
+import {
+  cpuSecondsOfChildren,
+  readProcessUsage,
+  type ServerProcess,
+  start,
+  startRedis,
+} from './part/server-process.ts';
 import { median } from './part/table.ts';
 import {
   configFile,
@@ -41,7 +47,7 @@ const TIMEOUT_MS = 300_000;
 const directory = mkdtempSync(join(tmpdir(), 'tidelock-test-suite-'));
 process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
 /** The address for `register`. Nothing listens there, so the tests can only pass if their clients are redirected. */
-const NO_SERVER = join(directory, 'no-server.sock');
+const UNUSED_SOCKET_PATH = join(directory, 'no-server.sock');
 
 interface Setup {
   readonly name: string;
@@ -53,7 +59,7 @@ interface Setup {
 }
 
 /** js-redis-server has no option for its address, and would listen on every interface. */
-const LOOPBACK_ONLY = `import { Server } from 'node:net';
+const LOOPBACK_ONLY_PRELOAD = `import { Server } from 'node:net';
   const { listen } = Server.prototype;
   Server.prototype.listen = function (port) { return listen.call(this, port, '127.0.0.1'); };`;
 
@@ -62,7 +68,7 @@ const JS_REDIS_SERVER: Setup = {
   config: 'plain',
   serve: () =>
     start(process.execPath, (port) => [
-      `--import=data:text/javascript,${encodeURIComponent(LOOPBACK_ONLY)}`,
+      `--import=data:text/javascript,${encodeURIComponent(LOOPBACK_ONLY_PRELOAD)}`,
       join(directory, 'node_modules/js-redis-server/dist/cli.js'),
       '--port',
       String(port),
@@ -102,8 +108,9 @@ async function runSuite(runner: Runner, setup: Setup, only: readonly string[] = 
     `--outputFile=${report}`,
     ...only,
   ];
-  const env = { ...process.env, REDIS_URL: server ? `redis://127.0.0.1:${server.port}` : NO_SERVER };
-  const cpuSeconds = (): number => cpuSecondsOfChildren() + (server ? usage(server.pid).cpuSeconds : 0);
+  const env = { ...process.env, REDIS_URL: server ? `redis://127.0.0.1:${server.port}` : UNUSED_SOCKET_PATH };
+  const cpuSeconds = (): number =>
+    cpuSecondsOfChildren() + (server ? readProcessUsage(server.pid).cpuSeconds : 0);
   const [cpuBefore, startedAtMs] = [cpuSeconds(), performance.now()];
   const run = spawnSync(process.execPath, args, {
     cwd: directory,

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { readExpanded } from '../src/embedded/scripting/include/expand.ts';
 import { isRedisScript } from '../src/script-tools/project/check/redis-lua.ts';
-import { EXCLUDE, findFiles } from '../src/script-tools/project/file/find-files.ts';
+import { EXCLUDED_GLOBS, findFiles } from '../src/script-tools/project/file/find-files.ts';
 import { readText } from '../src/script-tools/project/file/read-text.ts';
 import { repositoriesIn } from '../test/script-tools/lint/corpus/repository.ts';
 import { TOKEN_BUCKET } from './part/script-source.ts';
@@ -18,12 +18,12 @@ import { median, printTable, type Row } from './part/table.ts';
 
 /** The number of runs after the first. */
 const RUNS = 7;
-const TIDELOCK = 'node_modules/tidelock/dist/cli.js';
-const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
+const TIDELOCK_CLI = 'node_modules/tidelock/dist/cli.js';
+const VITEST_ARGS = ['node_modules/vitest/vitest.mjs', 'run'];
 const PACKAGES = ['bullmq', 'ioredis', 'vitest'];
 
 /** Uses no socket and runs little but scripts, so that the overhead of counting their lines is as large as possible. */
-const TEST = `import 'tidelock/register';
+const TEST_SOURCE = `import 'tidelock/register';
 import { readFileSync } from 'node:fs';
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
@@ -83,8 +83,8 @@ async function luaSources(root: string): Promise<Source[]> {
   const sources: Source[] = [];
   for (const file of findFiles(['**/*.lua'], { root })) {
     const script = await readExpanded(join(root, file), (path) => readText(path, 'the script'));
-    if (script.missing.length > 0 || !isRedisScript(script.text)) continue;
-    sources.push({ root, paths: [file, ...[...script.included].map((part) => relative(root, part))] });
+    if (script.includeErrors.length > 0 || !isRedisScript(script.text)) continue;
+    sources.push({ root, paths: [file, ...[...script.includedFiles].map((part) => relative(root, part))] });
   }
   const parts = new Set(sources.flatMap(({ paths }) => paths.slice(1)));
   return sources.filter(({ paths: [file = ''] }) => !parts.has(file));
@@ -92,13 +92,13 @@ async function luaSources(root: string): Promise<Source[]> {
 
 /** Returns the TypeScript files that lint reads, which excludes tests and build output. */
 function typeScriptSources(root: string): Source[] {
-  return findFiles(['**/*.ts'], { root, exclude: EXCLUDE }).map((file) => ({ root, paths: [file] }));
+  return findFiles(['**/*.ts'], { root, exclude: EXCLUDED_GLOBS }).map((file) => ({ root, paths: [file] }));
 }
 
 /**
  * Creates a project with `count` evenly spaced sources. If there are too few, they are repeated in further directories.
  */
-function projectOf(sources: readonly Source[], count: number): string {
+function createProjectWithSources(sources: readonly Source[], count: number): string {
   const project = newProject();
   const drawn = Array.from(
     { length: count },
@@ -130,7 +130,7 @@ function run(project: string, args: readonly string[], done: RegExp): { seconds:
 }
 
 /** The first run, and the median of the others. */
-function rowsOf(
+function buildRows(
   what: string,
   ours: readonly number[],
   peer: readonly number[],
@@ -144,10 +144,12 @@ function rowsOf(
 }
 
 function lintRows(what: string, project: string, limitSeconds: number): Row[] {
-  const runs = Array.from({ length: RUNS + 1 }, () => run(project, [TIDELOCK, 'lint'], /^\d+ files?: .*/m));
+  const runs = Array.from({ length: RUNS + 1 }, () =>
+    run(project, [TIDELOCK_CLI, 'lint'], /^\d+ files?: .*/m),
+  );
   console.log(`${what}; with scripts are ${runs[0]?.said}`);
   const times = runs.map(({ seconds }) => seconds);
-  return rowsOf(
+  return buildRows(
     what,
     times,
     times.map(() => limitSeconds),
@@ -160,15 +162,15 @@ function coverageRows(): Row[] {
   const [plain, covered] = [newProject(), newProject()];
   for (const project of [plain, covered]) {
     writeFileSync(join(project, 'bucket.lua'), TOKEN_BUCKET);
-    writeFileSync(join(project, 'work.test.mjs'), TEST);
+    writeFileSync(join(project, 'work.test.mjs'), TEST_SOURCE);
   }
   const [alone, ours]: [number[], number[]] = [[], []];
   for (let i = 0; i <= RUNS; i++) {
-    alone.push(run(plain, VITEST, /Tests +2 passed/).seconds);
-    const args = [TIDELOCK, 'coverage', process.execPath, ...VITEST];
+    alone.push(run(plain, VITEST_ARGS, /Tests +2 passed/).seconds);
+    const args = [TIDELOCK_CLI, 'coverage', process.execPath, ...VITEST_ARGS];
     ours.push(run(covered, args, /Tests +2 passed.*bucket\.lua +\| +[1-9]/s).seconds);
   }
-  return rowsOf('coverage of a vitest run', ours, alone, { against: 'the run alone', reach: 1.5 });
+  return buildRows('coverage of a vitest run', ours, alone, { against: 'the run alone', reach: 1.5 });
 }
 
 /** Fifty scripts and ten short test files: imported through the plugin, against a module that was generated beforehand. */
@@ -182,7 +184,7 @@ function pluginRows(): Row[] {
     for (const name of names) writeFileSync(join(project, `${name}.lua`), `-- ${name}\n${TOKEN_BUCKET}`);
     for (let i = 0; i < 10; i++) writeFileSync(join(project, `${i}.test.mjs`), test);
   }
-  run(generated, [TIDELOCK, 'bundle', '--out', 'scripts.mjs'], /^/);
+  run(generated, [TIDELOCK_CLI, 'bundle', '--out', 'scripts.mjs'], /^/);
   writeFileSync(
     join(generated, 'vitest.config.mjs'),
     "export default { test: { setupFiles: ['tidelock/register'] } };",
@@ -197,10 +199,10 @@ function pluginRows(): Row[] {
   );
   const [alone, ours]: [number[], number[]] = [[], []];
   for (let i = 0; i <= RUNS; i++) {
-    alone.push(run(generated, VITEST, /Tests +500 passed/).seconds);
-    ours.push(run(imported, VITEST, /Tests +500 passed/).seconds);
+    alone.push(run(generated, VITEST_ARGS, /Tests +500 passed/).seconds);
+    ours.push(run(imported, VITEST_ARGS, /Tests +500 passed/).seconds);
   }
-  return rowsOf('vitest with 50 imported scripts', ours, alone, {
+  return buildRows('vitest with 50 imported scripts', ours, alone, {
     against: 'a generated module',
     reach: 1.2,
   });
@@ -215,8 +217,8 @@ try {
   printTable(
     `The tools for scripts, on ${CORPUS === undefined ? 'the sources and packages' : 'public files'}`,
     [
-      ...lintRows('lint of 300 Lua scripts', projectOf(lua, 300), 2),
-      ...lintRows('lint of 4,000 TypeScript files', projectOf(typeScript, 4_000), 4),
+      ...lintRows('lint of 300 Lua scripts', createProjectWithSources(lua, 300), 2),
+      ...lintRows('lint of 4,000 TypeScript files', createProjectWithSources(typeScript, 4_000), 4),
       ...coverageRows(),
     ],
   );

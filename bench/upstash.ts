@@ -15,7 +15,7 @@ const CALLS = 100;
 const TOKEN = 'token';
 
 /** It reads the body and sends a constant reply. */
-const BARE = `const server = require('node:http').createServer((request, response) => {
+const BARE_SERVER_SOURCE = `const server = require('node:http').createServer((request, response) => {
   const body = request.url === '/pipeline' ? '[{"result":"value"}]' : '{"result":"value"}';
   request.resume().on('end', () => response.setHeader('content-type', 'application/json').end(body));
 }).listen(0, '127.0.0.1', () => console.log('http://127.0.0.1:' + server.address().port));`;
@@ -48,7 +48,7 @@ const CLIENTS: Readonly<Record<string, (url: string) => () => Promise<unknown>>>
 };
 
 /** The duration of each call, in microseconds. */
-async function time(call: () => Promise<unknown>, count: number): Promise<number[]> {
+async function timeCalls(call: () => Promise<unknown>, count: number): Promise<number[]> {
   const durations: number[] = [];
   for (let i = 0; i < count; i++) {
     const startMs = performance.now();
@@ -58,17 +58,26 @@ async function time(call: () => Promise<unknown>, count: number): Promise<number
   return durations;
 }
 
-const ourUrl = await start('dist/cli.js', 'serve', '--port', '0', '--http-port', '0', '--http-token', TOKEN);
-const bareUrl = await start('-e', BARE);
-await new Redis({ url: ourUrl, token: TOKEN }).set('key', 'value');
+const tidelockUrl = await start(
+  'dist/cli.js',
+  'serve',
+  '--port',
+  '0',
+  '--http-port',
+  '0',
+  '--http-token',
+  TOKEN,
+);
+const bareUrl = await start('-e', BARE_SERVER_SOURCE);
+await new Redis({ url: tidelockUrl, token: TOKEN }).set('key', 'value');
 const rows: Row[] = [];
 for (const [what, connect] of Object.entries(CLIENTS)) {
-  const [callOurs, callBare] = [connect(ourUrl), connect(bareUrl)];
+  const [callOurs, callBare] = [connect(tidelockUrl), connect(bareUrl)];
   const [ours, bare]: [number[], number[]] = [[], []];
-  for (const call of [callOurs, callBare]) await time(call, WARM_UP_CALLS);
+  for (const call of [callOurs, callBare]) await timeCalls(call, WARM_UP_CALLS);
   for (let round = 0; round < ROUNDS; round++) {
-    ours.push(...(await time(callOurs, CALLS)));
-    bare.push(...(await time(callBare, CALLS)));
+    ours.push(...(await timeCalls(callOurs, CALLS)));
+    bare.push(...(await timeCalls(callBare, CALLS)));
   }
   rows.push({
     what,

@@ -11,21 +11,21 @@ import { NameTable } from '../src/embedded/wire/name-table.ts';
 import { ReplyDecoder } from '../src/embedded/wire/reply-decoder.ts';
 import { encodeRequest } from '../src/embedded/wire/request.ts';
 
-const wanted = process.argv[2] ?? '';
+const rowFilter = process.argv[2] ?? '';
 const RUNS = 7;
 const RUN_MS = 120;
 
-const WORDS =
+const COMMAND_NAMES =
   'get set del ping echo incr decr lpush rpush lpop rpop hset hget zadd zrange xadd eval evalsha mget mset exists expire ttl ' +
   'type keys scan info config client command select auth hello quit multi exec watch publish subscribe append strlen getdel ' +
   'setnx setex psetex sadd srem smembers sismember scard zscore zrem zcard hgetall hdel hlen lrange llen lrem ltrim';
-const names = new NameTable<string>(new Map(WORDS.split(' ').map((name) => [name, name])));
+const names = new NameTable<string>(new Map(COMMAND_NAMES.split(' ').map((name) => [name, name])));
 
 let checksum = 0;
 
 /** Prints the median and the best of RUNS, in ns for each of the `count` operations in one call of `work`. */
-function row(title: string, count: number, work: () => void): void {
-  if (!title.includes(wanted)) return;
+function printBenchmark(title: string, count: number, work: () => void): void {
+  if (!title.includes(rowFilter)) return;
   const samples: number[] = [];
   for (let run = 0; run <= RUNS; run++) {
     const start = performance.now();
@@ -45,21 +45,21 @@ function pipeline(count: number, make: (i: number) => string[]): Buffer {
   );
 }
 
-function decodeRow(title: string, depth: number, make: (i: number) => string[], pieceBytes = 65536): void {
+function benchDecode(title: string, depth: number, make: (i: number) => string[], pieceBytes = 65536): void {
   const stream = pipeline(depth, make);
   const decoder = new RequestDecoder(names);
-  row(`decode ${title}`, depth, () => {
+  printBenchmark(`decode ${title}`, depth, () => {
     for (let at = 0; at < stream.length; at += pieceBytes) {
       decoder.feed(stream, at, Math.min(at + pieceBytes, stream.length));
       while (decoder.next()) checksum += decoder.argv.length;
-      decoder.retain();
+      decoder.copyUnreadInput();
     }
   });
 }
 
-function encodeRow(title: string, reply: Reply, resp: 2 | 3 = 2): void {
+function benchEncode(title: string, reply: Reply, resp: 2 | 3 = 2): void {
   const writer = new ReplyWriter();
-  row(`encode ${title}`, 16, () => {
+  printBenchmark(`encode ${title}`, 16, () => {
     for (let i = 0; i < 16; i++) writer.write(reply, resp);
     checksum += writer.view().length;
     writer.reset();
@@ -68,43 +68,43 @@ function encodeRow(title: string, reply: Reply, resp: 2 | 3 = 2): void {
 
 const key = (i: number) => `key:${`${i * 7919}`.padStart(12, '0')}`;
 
-decodeRow('PING, 16 a chunk', 16, () => ['PING']);
-decodeRow('GET key of 16, 16 a chunk', 16, (i) => ['GET', key(i)]);
-decodeRow('GET key of 16, one a chunk', 1, (i) => ['GET', key(i)]);
-decodeRow('gEt key of 16, 16 a chunk', 16, (i) => ['gEt', key(i)]);
-decodeRow('SET key of 16 to 3 bytes, 16 a chunk', 16, (i) => ['SET', key(i), 'xxx']);
-decodeRow('SET key of 16 to 64 bytes, 16 a chunk', 16, (i) => ['SET', key(i), 'x'.repeat(64)]);
-decodeRow('SET key of 16 to 1 KiB, 16 a chunk', 16, (i) => ['SET', key(i), 'x'.repeat(1024)]);
-decodeRow('SET … EX 100 NX, 16 a chunk', 16, (i) => ['SET', key(i), 'xxx', 'EX', '100', 'NX']);
-decodeRow('MSET of 10 pairs, 16 a chunk', 16, (i) => [
+benchDecode('PING, 16 a chunk', 16, () => ['PING']);
+benchDecode('GET key of 16, 16 a chunk', 16, (i) => ['GET', key(i)]);
+benchDecode('GET key of 16, one a chunk', 1, (i) => ['GET', key(i)]);
+benchDecode('gEt key of 16, 16 a chunk', 16, (i) => ['gEt', key(i)]);
+benchDecode('SET key of 16 to 3 bytes, 16 a chunk', 16, (i) => ['SET', key(i), 'xxx']);
+benchDecode('SET key of 16 to 64 bytes, 16 a chunk', 16, (i) => ['SET', key(i), 'x'.repeat(64)]);
+benchDecode('SET key of 16 to 1 KiB, 16 a chunk', 16, (i) => ['SET', key(i), 'x'.repeat(1024)]);
+benchDecode('SET … EX 100 NX, 16 a chunk', 16, (i) => ['SET', key(i), 'xxx', 'EX', '100', 'NX']);
+benchDecode('MSET of 10 pairs, 16 a chunk', 16, (i) => [
   'MSET',
   ...Array.from({ length: 20 }, (_, j) => key(i + j)),
 ]);
-decodeRow('GET key of 16, cut every 100 bytes', 1000, (i) => ['GET', key(i)], 100);
-decodeRow('SET to 16 MiB in chunks of 64 KiB', 1, (i) => ['SET', key(i), 'x'.repeat(1 << 24)]);
+benchDecode('GET key of 16, cut every 100 bytes', 1000, (i) => ['GET', key(i)], 100);
+benchDecode('SET to 16 MiB in chunks of 64 KiB', 1, (i) => ['SET', key(i), 'x'.repeat(1 << 24)]);
 
-encodeRow('OK', OK);
-encodeRow('null', null);
-encodeRow('integer 1', 1);
-encodeRow('integer 123456', 123456);
-encodeRow('bulk of 3', bytes('xxx'));
-encodeRow('bulk of 16', bytes('x'.repeat(16)));
-encodeRow('bulk of 24', bytes('x'.repeat(24)));
-encodeRow('bulk of 64', bytes('x'.repeat(64)));
-encodeRow('bulk of 1 KiB', bytes('x'.repeat(1024)));
-encodeRow(
+benchEncode('OK', OK);
+benchEncode('null', null);
+benchEncode('integer 1', 1);
+benchEncode('integer 123456', 123456);
+benchEncode('bulk of 3', bytes('xxx'));
+benchEncode('bulk of 16', bytes('x'.repeat(16)));
+benchEncode('bulk of 24', bytes('x'.repeat(24)));
+benchEncode('bulk of 64', bytes('x'.repeat(64)));
+benchEncode('bulk of 1 KiB', bytes('x'.repeat(1024)));
+benchEncode(
   'array of 10 bulks of 16',
   Array.from({ length: 10 }, (_, i) => bytes(key(i))),
 );
-encodeRow('map of 5 pairs, RESP3', new MapReply(Array.from({ length: 10 }, (_, i) => bytes(key(i)))), 3);
-encodeRow('double 1.5', new Double(1.5));
-encodeRow('double 3', new Double(3));
+benchEncode('map of 5 pairs, RESP3', new MapReply(Array.from({ length: 10 }, (_, i) => bytes(key(i)))), 3);
+benchEncode('double 1.5', new Double(1.5));
+benchEncode('double 3', new Double(3));
 
 const replies = new ReplyWriter();
 for (let i = 0; i < 16; i++) replies.write(bytes(key(i)) as ByteString, 2);
 const replyStream = Buffer.from(replies.view());
 const replyDecoder = new ReplyDecoder();
-row('decode reply, bulk of 16, 16 a chunk', 16, () => {
+printBenchmark('decode reply, bulk of 16, 16 a chunk', 16, () => {
   replyDecoder.feed(replyStream);
   while (replyDecoder.next() !== undefined) checksum++;
 });

@@ -4,15 +4,15 @@ import type { BuildOptions, Plugin } from 'esbuild';
 import { patchedFengari } from './fengari.ts';
 import { luaAsText } from './lua-text.ts';
 
-const source = (path: string): string => fileURLToPath(new URL(`../src/${path}`, import.meta.url));
+const sourcePath = (path: string): string => fileURLToPath(new URL(`../src/${path}`, import.meta.url));
 
 /** The modules to replace. Importing any other Node module fails the build. */
 const BROWSER_REPLACEMENTS = new Map([
-  [source('base/platform/node.ts'), source('base/platform/browser.ts')],
-  [source('embedded/engine/node-environment.ts'), source('embedded/engine/browser-environment.ts')],
+  [sourcePath('base/platform/node.ts'), sourcePath('base/platform/browser.ts')],
+  [sourcePath('embedded/engine/node-environment.ts'), sourcePath('embedded/engine/browser-environment.ts')],
 ]);
 
-const withoutNode: Plugin = {
+const withoutNodePlugin: Plugin = {
   name: 'without-node',
   setup({ onResolve }) {
     onResolve({ filter: /\/(node|node-environment)\.ts$/ }, ({ path, resolveDir }) => {
@@ -26,15 +26,15 @@ const withoutNode: Plugin = {
  * Returns esbuild's options for a browser bundle.
  * @param version the tidelock version that the engine reports
  */
-export function forBrowsers(version: string): BuildOptions {
+export function browserBuildOptions(version: string): BuildOptions {
   return {
     bundle: true,
     write: false,
     platform: 'browser',
     format: 'iife',
     define: { __TIDELOCK_VERSION__: JSON.stringify(version) },
-    inject: [source('base/platform/browser.ts')],
-    plugins: [withoutNode, luaAsText, patchedFengari],
+    inject: [sourcePath('base/platform/browser.ts')],
+    plugins: [withoutNodePlugin, luaAsText, patchedFengari],
     logLevel: 'silent',
   };
 }

@@ -5,8 +5,8 @@ import { transformSync } from 'esbuild';
 export const LAZY_PREFIX = 'later:';
 
 /** esbuild puts a chunk's imports at its start, and its exports at its end. */
-const IMPORT = /^import(?:\{([^}]*)\}from)?"\.\/([^"]+)\.js";/;
-const EXPORT = /export\{([^}]*)\};\s*$/;
+const IMPORT_PATTERN = /^import(?:\{([^}]*)\}from)?"\.\/([^"]+)\.js";/;
+const EXPORT_PATTERN = /export\{([^}]*)\};\s*$/;
 
 /** Matches esbuild's output for an import marked with LATER, either a named or a namespace import. */
 const LAZY_REQUIRE = /\b__toESM\d*\(\s*require\("later:[^"]+"\)(?:,\s*1)?\s*\)|\brequire\("later:[^"]+"\)/g;
@@ -26,10 +26,10 @@ const LINE_CONTINUATION = /(?<!\\)((?:\\\\)*)\\\n/g;
 /**
  * Replaces a chunk's imports with calls to `$load`. No identifier in our sources contains `$`, so the name can't clash.
  */
-export function withLoader(text: string): string {
+export function rewriteImportsToLoader(text: string): string {
   let constants = '';
   let rest = text;
-  for (let found = IMPORT.exec(rest); found !== null; found = IMPORT.exec(rest)) {
+  for (let found = IMPORT_PATTERN.exec(rest); found !== null; found = IMPORT_PATTERN.exec(rest)) {
     const [statement, names, chunk] = found;
     // Drop imports without names. They would only fix the load order, which doesn't matter because our modules have no
     // side effects.
@@ -43,11 +43,14 @@ export function withLoader(text: string): string {
  * Converts a chunk to a function that sets `module.exports`. Each file that the loader reads is a table of such
  * functions.
  */
-export function asFunction(text: string): string {
-  const body = withLoader(withClassNames(text.replace(/^#!.*\n/, ''))).replace(EXPORT, (_, names: string) => {
-    const exported = names.split(',').map((each) => each.split(' as '));
-    return `module.exports={${exported.map(([local, name = local]) => `${name}:${local}`)}};`;
-  });
+export function wrapInFunction(text: string): string {
+  const body = rewriteImportsToLoader(restoreClassNames(text.replace(/^#!.*\n/, ''))).replace(
+    EXPORT_PATTERN,
+    (_, names: string) => {
+      const exported = names.split(',').map((each) => each.split(' as '));
+      return `module.exports={${exported.map(([local, name = local]) => `${name}:${local}`)}};`;
+    },
+  );
   const { code } = transformSync(body, {
     format: 'cjs',
     platform: 'node',
@@ -73,7 +76,7 @@ export function asFunction(text: string): string {
  * Restores class names. esbuild emits `var Engine=class _Engine` for a class that refers to itself, and users would see
  * `_Engine` in stack traces.
  */
-function withClassNames(text: string): string {
+function restoreClassNames(text: string): string {
   const form = /\bvar (\w+)=class _\1\b/g;
   const names = new Set([...text.matchAll(form)].map(([, name]) => name));
   return text

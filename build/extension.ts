@@ -7,10 +7,10 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { licencesOf } from './licence.ts';
+import { readLicences } from './licence.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const SOURCE = join(ROOT, 'src/script-tools/editor/vscode');
+const SOURCE_DIRECTORY = join(ROOT, 'src/script-tools/editor/vscode');
 const VSCE = '@vscode/vsce@3';
 
 /** Writes the extension's files to a directory. */
@@ -18,7 +18,7 @@ export async function buildExtension(directory: string): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const { metafile } = await build({
-    entryPoints: [join(SOURCE, 'extension.ts')],
+    entryPoints: [join(SOURCE_DIRECTORY, 'extension.ts')],
     outfile: join(directory, 'extension.cjs'),
     absWorkingDir: ROOT,
     bundle: true,
@@ -27,12 +27,13 @@ export async function buildExtension(directory: string): Promise<void> {
     target: 'node20',
     external: ['vscode'],
     // The language client only needs minimatch for features that our server doesn't use.
-    alias: { minimatch: join(SOURCE, 'no-minimatch.cjs') },
+    alias: { minimatch: join(SOURCE_DIRECTORY, 'no-minimatch.cjs') },
     metafile: true,
   });
-  for (const name of ['package.json', 'README.md']) cpSync(join(SOURCE, name), join(directory, name));
+  for (const name of ['package.json', 'README.md'])
+    cpSync(join(SOURCE_DIRECTORY, name), join(directory, name));
   cpSync(join(ROOT, 'LICENSE'), join(directory, 'LICENSE'));
-  writeFileSync(join(directory, 'NOTICE.txt'), licencesOf(Object.keys(metafile.inputs)));
+  writeFileSync(join(directory, 'NOTICE.txt'), readLicences(Object.keys(metafile.inputs)));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

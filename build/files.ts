@@ -8,27 +8,27 @@ export interface Chunk {
   readonly text: string;
   readonly exports: readonly string[];
   /** The chunks that it imports. */
-  readonly needs: readonly string[];
+  readonly imports: readonly string[];
 }
 
 /** Shared chunks larger than this get their own file instead of being copied. */
 const MAX_COPIED_BYTES = 10_000;
 
-export class Files {
+export class OutputFiles {
   /** The chunks of each file. */
-  readonly chunksOf = new Map<string, Set<string>>();
+  readonly chunksByFile = new Map<string, Set<string>>();
   readonly #chunks: ReadonlyMap<string, Chunk>;
   /**
    * The combined files: `base` (shared by the engine and the locks), `engine`, `server` and `lua`. A chunk goes in the
    * first that lists it.
    */
-  readonly #common: readonly (readonly [file: string, chunks: ReadonlySet<string>])[];
+  readonly #combinedFiles: readonly (readonly [file: string, chunks: ReadonlySet<string>])[];
   /** The chunks that are imported statically. A chunk that is only loaded with `import()` may not be among them. */
-  readonly #needed: ReadonlySet<string>;
+  readonly #staticallyImported: ReadonlySet<string>;
 
   constructor(chunks: ReadonlyMap<string, Chunk>) {
     this.#chunks = chunks;
-    this.#needed = new Set([...chunks.values()].flatMap(({ needs }) => needs));
+    this.#staticallyImported = new Set([...chunks.values()].flatMap(({ imports }) => imports));
     // Include the string commands' dependencies, because even the simplest commands need them.
     const engine = this.#closureOf('string-commands', this.#closureOf('index'));
     engine.delete('string-commands');
@@ -38,27 +38,27 @@ export class Files {
     const [server, lua] = [this.#closureOf('server'), this.#closureOf('lua')];
     const without = (part: ReadonlySet<string>, other: ReadonlySet<string>): ReadonlySet<string> =>
       new Set([...part].filter((name) => !commands.has(name) && !other.has(name)));
-    this.#common = [
+    this.#combinedFiles = [
       ['base', new Set([...locks].filter((name) => engine.has(name)))],
       ['engine', engine],
       // Chunks that both need go in neither file. Otherwise, running a script would load the server.
       ['server', without(server, lua)],
       ['lua', without(lua, server)],
     ];
-    this.#fill();
+    this.#assignChunks();
   }
 
   /** The file to read for a chunk that no loaded file contains yet. */
   fileOf(name: string): string {
-    return this.#common.find(([, chunks]) => chunks.has(name))?.[0] ?? name;
+    return this.#combinedFiles.find(([, chunks]) => chunks.has(name))?.[0] ?? name;
   }
 
-  #fill(): void {
+  #assignChunks(): void {
     for (const name of this.#chunks.keys()) {
       if (this.#isCopied(name)) continue;
       const file = this.fileOf(name);
-      const chunks = this.chunksOf.get(file) ?? new Set();
-      this.chunksOf.set(file, chunks);
+      const chunks = this.chunksByFile.get(file) ?? new Set();
+      this.chunksByFile.set(file, chunks);
       for (const each of this.#closureOf(name)) if (each === name || this.#isCopied(each)) chunks.add(each);
     }
   }
@@ -66,7 +66,7 @@ export class Files {
   #isCopied(name: string): boolean {
     const { length } = this.#chunks.get(name)?.text ?? '';
     return (
-      this.#needed.has(name) &&
+      this.#staticallyImported.has(name) &&
       name.startsWith('shared-') &&
       length <= MAX_COPIED_BYTES &&
       this.fileOf(name) === name
@@ -77,7 +77,7 @@ export class Files {
   #closureOf(name: string, seen: Set<string> = new Set()): Set<string> {
     if (seen.has(name)) return seen;
     seen.add(name);
-    for (const each of this.#chunks.get(name)?.needs ?? []) this.#closureOf(each, seen);
+    for (const each of this.#chunks.get(name)?.imports ?? []) this.#closureOf(each, seen);
     return seen;
   }
 }

@@ -7,7 +7,7 @@
 import { readdirSync } from 'node:fs';
 
 /** Dependencies and Node modules that are loaded lazily, because they take a millisecond or more. */
-export const PACKAGES = [
+export const LAZY_PACKAGES = [
   'cli-progress',
   'get-tsconfig',
   'tinyglobby',
@@ -17,7 +17,7 @@ export const PACKAGES = [
 ];
 
 /** For each lazily loaded part of the package, maps its modules to the files that import them lazily. */
-export type Parts = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 const ENGINE = 'embedded/engine/engine.ts';
 const ENVIRONMENT = 'embedded/engine/node-environment.ts';
@@ -30,7 +30,7 @@ const CLUSTER = 'embedded/topology/cluster.ts';
 const REPLICA_SET = 'embedded/topology/replica-set.ts';
 
 /** The command families: `hash.ts`, `hash-expiry.ts` and so on. */
-const FAMILIES = readdirSync(new URL('../src/embedded/commands', import.meta.url)).filter(
+const COMMAND_FAMILY_FILES = readdirSync(new URL('../src/embedded/commands', import.meta.url)).filter(
   (name) => name.endsWith('.ts') && name !== 'table.ts',
 );
 
@@ -57,9 +57,9 @@ const SUBCOMMANDS = [
   'serve',
 ];
 
-export const PARTS: Parts = {
+export const LAZY_PARTS: LazyParts = {
   ...Object.fromEntries(
-    FAMILIES.map((name) => [
+    COMMAND_FAMILY_FILES.map((name) => [
       name.replace('.ts', '-commands'),
       { [`embedded/commands/${name}`]: ['embedded/commands/table.ts'] },
     ]),

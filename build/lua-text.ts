@@ -11,8 +11,8 @@ import { readText } from '../src/script-tools/project/file/read-text.ts';
  * @throws Error if an included file is missing
  */
 export async function readLuaWithIncludes(file: string): Promise<string> {
-  const { text, missing } = await readExpanded(file, (each) => readText(each, 'the script'));
-  if (missing.length > 0) throw new Error(missing.join('\n'));
+  const { text, includeErrors } = await readExpanded(file, (each) => readText(each, 'the script'));
+  if (includeErrors.length > 0) throw new Error(includeErrors.join('\n'));
   // A checkout with CRLF line endings must produce the same SHA-1.
   return text.replaceAll('\r\n', '\n').replace(/^--- @include "(.+)"$/gm, '-- $1.lua');
 }

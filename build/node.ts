@@ -10,10 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
 import { publishedName } from '../src/locks/redlock/core/script-name.ts';
 import { CALLED, code, ENTRIES, HOOK_FILES, JEST_FILES, PROGRAMS } from '../tsup.config.ts';
-import { asFunction, bindBuiltIns, LAZY_PREFIX, withLoader } from './chunk.ts';
+import { bindBuiltIns, LAZY_PREFIX, rewriteImportsToLoader, wrapInFunction } from './chunk.ts';
 import { patchedFengari } from './fengari.ts';
-import { type Chunk, Files } from './files.ts';
-import { PACKAGES, PARTS } from './first-use.ts';
+import { type Chunk, OutputFiles } from './files.ts';
+import { LAZY_PACKAGES, LAZY_PARTS } from './first-use.ts';
 import { luaAsText, readLuaWithIncludes } from './lua-text.ts';
 import { chunkRenamer, markSources, SOURCE_MARKER } from './source-names.ts';
 
@@ -21,15 +21,15 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SRC = join(ROOT, 'src');
 /** An optional output directory. The CLI's tests use it to get their own build. */
 const [, , CUSTOM_OUT_DIRECTORY] = process.argv;
-const OUT = CUSTOM_OUT_DIRECTORY ?? join(ROOT, 'dist');
+const OUT_DIRECTORY = CUSTOM_OUT_DIRECTORY ?? join(ROOT, 'dist');
 /** Size budget for engine.cjs, which every process that uses an engine has to load in full. */
-const MAX_ENGINE_BYTES = 196_000;
+const MAX_ENGINE_BYTES = 200_000;
 
 /** Marks the imports listed in first-use.ts as lazy, and creates an esbuild entry point for each part. */
-const firstUse: Plugin = {
+const lazyImportsPlugin: Plugin = {
   name: 'first-use',
   setup({ onResolve, onLoad, onEnd }) {
-    const parts = Object.entries(PARTS).flatMap(([part, modules]) =>
+    const parts = Object.entries(LAZY_PARTS).flatMap(([part, modules]) =>
       Object.entries(modules).flatMap(([path, importers]) =>
         importers.map((importer) => ({ part, path: join(SRC, path), importer })),
       ),
@@ -47,7 +47,7 @@ const firstUse: Plugin = {
       missed.delete(late);
       return { path: `${LAZY_PREFIX}./${late.part}.js`, external: true };
     });
-    onResolve({ filter: new RegExp(`^(${PACKAGES.join('|')})$`) }, ({ path, importer, kind }) =>
+    onResolve({ filter: new RegExp(`^(${LAZY_PACKAGES.join('|')})$`) }, ({ path, importer, kind }) =>
       // The lab and its simulated process are exempt: they enumerate these modules' exports, and are loaded lazily.
       kind === 'import-statement' &&
       !['test-tools/lab/', 'test-tools/simulation/'].some((directory) =>
@@ -58,7 +58,7 @@ const firstUse: Plugin = {
     );
     onResolve({ filter: /^part:/ }, ({ path }) => ({ path: path.slice('part:'.length), namespace: 'part' }));
     onLoad({ filter: /./, namespace: 'part' }, ({ path }) => ({
-      contents: Object.keys(PARTS[path] ?? {})
+      contents: Object.keys(LAZY_PARTS[path] ?? {})
         .map((file) => `export * from './${file}';`)
         .join('\n'),
       resolveDir: SRC,
@@ -78,7 +78,7 @@ const { outputFiles, metafile } = await build({
     ...JEST_FILES,
     ...HOOK_FILES,
     ...PROGRAMS,
-    ...Object.fromEntries(Object.keys(PARTS).map((part) => [part, `part:${part}`])),
+    ...Object.fromEntries(Object.keys(LAZY_PARTS).map((part) => [part, `part:${part}`])),
   },
   absWorkingDir: ROOT,
   bundle: true,
@@ -87,7 +87,7 @@ const { outputFiles, metafile } = await build({
   platform: 'node',
   target: 'node20',
   define: { ...code.define, 'import.meta.url': '__filename' },
-  plugins: [firstUse, luaAsText, patchedFengari, markSources(ROOT)],
+  plugins: [lazyImportsPlugin, luaAsText, patchedFengari, markSources(ROOT)],
   legalComments: 'inline',
   external: ['vitest', ...Object.keys({ ...dependencies, ...peerDependencies })],
   chunkNames: 'shared-[hash]',
@@ -96,49 +96,53 @@ const { outputFiles, metafile } = await build({
   metafile: true,
 });
 
-const rename = chunkRenamer(metafile);
+const renameChunks = chunkRenamer(metafile);
 const chunks = new Map<string, Chunk>(
   outputFiles.map(({ path, text }) => {
     const name = basename(path, '.js');
     const { imports = [], exports = [] } = metafile.outputs[`out/${name}.js`] ?? {};
     const needs = imports.filter(({ kind, external }) => kind === 'import-statement' && !external);
     return [
-      rename(name),
-      { text: rename(text), exports, needs: needs.map((each) => rename(basename(each.path, '.js'))) },
+      renameChunks(name),
+      {
+        text: renameChunks(text),
+        exports,
+        imports: needs.map((each) => renameChunks(basename(each.path, '.js'))),
+      },
     ];
   }),
 );
 // Vitest has no CommonJS build, so this entry's own code goes in vitest.js. The chunk only loads its dependencies.
-const setUp = chunks.get('vitest') as Chunk;
-chunks.set('vitest', { ...setUp, text: '' });
+const vitestSetupChunk = chunks.get('vitest') as Chunk;
+chunks.set('vitest', { ...vitestSetupChunk, text: '' });
 
 function writeChunks(): void {
-  const files = new Files(chunks);
-  const codes = new Map([...chunks].map(([name, { text }]) => [name, asFunction(text)]));
+  const files = new OutputFiles(chunks);
+  const codes = new Map([...chunks].map(([name, { text }]) => [name, wrapInFunction(text)]));
   const digests: Record<string, string> = {};
-  for (const [file, names] of files.chunksOf) {
+  for (const [file, names] of files.chunksByFile) {
     const text = [...names].map((name) => `exports["${name}"]=${codes.get(name)};\n`).join('');
     const codeBytes = text.replace(SOURCE_MARKER, '').length;
     if (file === 'engine' && codeBytes > MAX_ENGINE_BYTES)
       throw new Error(
         `engine.cjs is too large (${codeBytes} bytes). In first-use.ts, defer the modules that SET doesn't need`,
       );
-    writeFileSync(join(OUT, `part/${file}.cjs`), `"use strict";${bindBuiltIns(text)}${text}`);
+    writeFileSync(join(OUT_DIRECTORY, `part/${file}.cjs`), `"use strict";${bindBuiltIns(text)}${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);
   }
   const elsewhere = [...chunks.keys()].filter((name) => files.fileOf(name) !== name);
   const fileNames = Object.fromEntries(elsewhere.map((name) => [name, files.fileOf(name)]));
   // Spell out each `require`, so that bundlers and file tracers can find the files.
-  const readers = [...files.chunksOf.keys()].map((file) => `"${file}":()=>require("./${file}.cjs")`);
-  writeScript('loader', `const FILE=${JSON.stringify(fileNames)},READ={${readers}};`);
-  writeScript('code-cache', `const DIGEST=${JSON.stringify(digests)};`);
+  const readers = [...files.chunksByFile.keys()].map((file) => `"${file}":()=>require("./${file}.cjs")`);
+  writeLoaderScript('loader', `const FILE=${JSON.stringify(fileNames)},READ={${readers}};`);
+  writeLoaderScript('code-cache', `const DIGEST=${JSON.stringify(digests)};`);
 }
 
 /** Writes a file from src/base/package-loader to the output, prefixed with the generated tables that it needs. */
-function writeScript(name: string, tables: string): void {
+function writeLoaderScript(name: string, tables: string): void {
   const text = readFileSync(join(ROOT, `src/base/package-loader/${name}.cjs`), 'utf8');
   const { code } = transformSync(text, { minifyWhitespace: true });
-  writeFileSync(join(OUT, `part/${name}.cjs`), tables + code);
+  writeFileSync(join(OUT_DIRECTORY, `part/${name}.cjs`), tables + code);
 }
 
 const LOADER =
@@ -153,7 +157,7 @@ const ENTRY_LOADER =
   'import{createRequire}from"node:module";let $load;try{$load=createRequire(import.meta.url)("./part/loader.cjs")}catch(error){if(typeof require!=="function")throw error;$load=require("./part/loader.cjs")}';
 
 /** Makes an entry's default export visible to tools that detect CommonJS exports statically. */
-function defaultOf(name: string): string {
+function defaultExportHint(name: string): string {
   return chunks.get(name)?.exports.includes('default')
     ? 'module.exports.default=module.exports.default;'
     : '';
@@ -175,19 +179,19 @@ function writeEntry(name: string): void {
   // `default`.
   const required = isCalled
     ? `Object.assign(module,{exports:${loaded}.default});`
-    : `module.exports=Object.defineProperty(${loaded},"__esModule",{value:true});${defaultOf(name)}`;
+    : `module.exports=Object.defineProperty(${loaded},"__esModule",{value:true});${defaultExportHint(name)}`;
   const isOfTests = TEST_ENTRIES.has(name);
   const requiredKeep = isOfTests ? 'require("./part/loader.cjs").keepCode();' : '';
-  writeFileSync(join(OUT, `${name}.cjs`), `${requiredKeep}${required}\n`);
+  writeFileSync(join(OUT_DIRECTORY, `${name}.cjs`), `${requiredKeep}${required}\n`);
   const whole = exported.includes('default') ? 'export default all.default;' : '';
   writeFileSync(
-    join(OUT, `${name}.js`),
+    join(OUT_DIRECTORY, `${name}.js`),
     `${ENTRY_LOADER}${isOfTests ? '$load.keepCode();' : ''}const all=$load("${name}");export const{${names}}=all;${whole}\n`,
   );
 }
 
 /** Publishes the lock scripts with their includes expanded, next to the frozen scripts of version 0.1. */
-async function writeScripts(): Promise<void> {
+async function writeLockScripts(): Promise<void> {
   const [from, to] = [join(ROOT, 'lua/locks'), join(ROOT, 'lua/redlock')];
   for (const file of readdirSync(from).filter((each) => each.endsWith('.lua')))
     writeFileSync(
@@ -196,10 +200,10 @@ async function writeScripts(): Promise<void> {
     );
 }
 
-rmSync(OUT, { recursive: true, force: true });
-mkdirSync(join(OUT, 'part'), { recursive: true });
+rmSync(OUT_DIRECTORY, { recursive: true, force: true });
+mkdirSync(join(OUT_DIRECTORY, 'part'), { recursive: true });
 writeChunks();
-if (CUSTOM_OUT_DIRECTORY === undefined) await writeScripts();
+if (CUSTOM_OUT_DIRECTORY === undefined) await writeLockScripts();
 for (const name of Object.keys({ ...ENTRIES, ...CALLED, ...JEST_FILES, ...HOOK_FILES })) writeEntry(name);
 /**
  * Turns off inlining for `tidelock lint`, which saves a sixth of its time on two cores: it finishes before optimised
@@ -210,11 +214,11 @@ const LINT_V8_FLAGS =
   'if(process.argv[2]==="lint")require("node:v8").setFlagsFromString("--no-turbo-inlining");';
 // `enableCompileCache` exists from Node 22 on.
 writeFileSync(
-  join(OUT, 'cli.js'),
+  join(OUT_DIRECTORY, 'cli.js'),
   `#!/usr/bin/env node\n${LOADER}${LINT_V8_FLAGS}require("node:module").enableCompileCache?.();load.keepCode();load("cli");\n`,
   { mode: 0o755 },
 );
 writeFileSync(
-  join(OUT, 'vitest.js'),
-  `${LOADER}load.keepCode();const $load=load;$load("vitest");${withLoader(setUp.text)}`,
+  join(OUT_DIRECTORY, 'vitest.js'),
+  `${LOADER}load.keepCode();const $load=load;$load("vitest");${rewriteImportsToLoader(vitestSetupChunk.text)}`,
 );

@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { THEME } from '../src/base/markup/theme.ts';
 import { COMPAT_SERVERS } from '../src/embedded/compat/compat.ts';
-import { forBrowsers } from './browser.ts';
-import { licencesOf } from './licence.ts';
+import { browserBuildOptions } from './browser.ts';
+import { readLicences } from './licence.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const SOURCE = join(ROOT, 'src/script-tools/playground');
+const SOURCE_DIRECTORY = join(ROOT, 'src/script-tools/playground');
 
 /** @param home the manual's address, if the page is published next to it */
 export async function buildPlayground(directory: string, home?: string): Promise<void> {
@@ -24,38 +24,41 @@ export async function buildPlayground(directory: string, home?: string): Promise
   mkdirSync(directory, { recursive: true });
   const built = await Promise.all([
     build({
-      ...forBrowsers(version),
+      ...browserBuildOptions(version),
       ...common,
-      entryPoints: [join(SOURCE, 'worker/main.ts')],
+      entryPoints: [join(SOURCE_DIRECTORY, 'worker/main.ts')],
       outfile: join(directory, 'worker.js'),
     }),
     build({
       ...common,
       bundle: true,
       format: 'iife',
-      entryPoints: { start: join(SOURCE, 'page/start.ts'), page: join(SOURCE, 'page/main.ts') },
+      entryPoints: {
+        start: join(SOURCE_DIRECTORY, 'page/start.ts'),
+        page: join(SOURCE_DIRECTORY, 'page/main.ts'),
+      },
       outdir: directory,
     }),
   ]);
   writeFileSync(
     join(directory, 'licences.txt'),
-    licencesOf(built.flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))),
+    readLicences(built.flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))),
   );
-  const style = THEME + readFileSync(join(SOURCE, 'page/page.css'), 'utf8');
+  const style = THEME + readFileSync(join(SOURCE_DIRECTORY, 'page/page.css'), 'utf8');
   writeFileSync(join(directory, 'page.css'), (await transform(style, { loader: 'css', minify: true })).code);
-  copyFileSync(join(SOURCE, 'page/icon.svg'), join(directory, 'icon.svg'));
-  const page = readFileSync(join(SOURCE, 'page/index.html'), 'utf8');
+  copyFileSync(join(SOURCE_DIRECTORY, 'page/icon.svg'), join(directory, 'icon.svg'));
+  const page = readFileSync(join(SOURCE_DIRECTORY, 'page/index.html'), 'utf8');
   const title = home === undefined ? 'tidelock' : `<a href="${home}">tidelock</a>`;
   writeFileSync(
     join(directory, 'index.html'),
     page
       .replace('<h1>tidelock', `<h1>${title}`)
-      .replace('<!-- servers -->', COMPAT_SERVERS.map(serverOption).join('')),
+      .replace('<!-- servers -->', COMPAT_SERVERS.map(formatServerOption).join('')),
   );
 }
 
 /** Formats a server's name for the menu, such as `Valkey 8.1`. */
-function serverOption(name: string): string {
+function formatServerOption(name: string): string {
   return `<option value="${name}">${name.charAt(0).toUpperCase()}${name.slice(1).replace('-', ' ')}</option>`;
 }
 

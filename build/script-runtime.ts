@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 
-export function scriptRuntime(): string {
+export function buildScriptRuntime(): string {
   const { outputFiles } = buildSync({
     stdin: {
       contents:

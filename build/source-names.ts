@@ -38,7 +38,7 @@ export function chunkRenamer({ outputs }: Metafile): (text: string) => string {
 }
 
 /** The parts that only group directories. They are left out of names, which occur in every `$load` call. */
-const GROUP = /^src\/(?:embedded|locks|script-tools|test-tools)(?=\/)/;
+const GROUP_DIRECTORY_PATTERN = /^src\/(?:embedded|locks|script-tools|test-tools)(?=\/)/;
 
 const HASHED_NAME = /\bshared-[A-Z0-9]{8}\b/g;
 
@@ -49,7 +49,9 @@ function mainDirectory(inputs: Metafile['outputs'][string]['inputs']): string {
   for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
     const [, dependency] = /.*node_modules\/@?([^/]+)/.exec(path) ?? [];
     const parts =
-      dependency === undefined ? dirname(path).replace(GROUP, 'src').split('/').slice(1) : [dependency];
+      dependency === undefined
+        ? dirname(path).replace(GROUP_DIRECTORY_PATTERN, 'src').split('/').slice(1)
+        : [dependency];
     total += bytesInOutput;
     for (let depth = 1; depth <= parts.length; depth++) {
       const directory = parts.slice(0, depth).join('-');

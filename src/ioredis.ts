@@ -17,8 +17,8 @@ import type { ExtraOptions } from './test-tools/testing/initial-data.ts';
 export type * from 'ioredis';
 export { type ExtraOptions, servers };
 
-const real = loadInstalled('ioredis') as typeof ioredis;
-const embedded = embedIoredis(real, servers.router, { servers });
+const installedIoredis = loadInstalled('ioredis') as typeof ioredis;
+const embedded = embedIoredis(installedIoredis, servers.router, { servers });
 
 /**
  * The `Redis` class of ioredis, connected to an embedded server. It accepts the usual options, and also
@@ -68,6 +68,6 @@ export const {
   WatchError,
   ReplyError,
   print,
-} = real as typeof ioredis & Record<string, unknown>;
+} = installedIoredis as typeof ioredis & Record<string, unknown>;
 
 export default Redis;

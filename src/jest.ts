@@ -15,8 +15,8 @@ import { checkImportOptions, type LuaTestOptions } from './script-tools/script-m
 import { servers } from './test-tools/testing/global-servers.ts';
 import { redirectRunner } from './test-tools/testing/redirect.ts';
 import { setUp, setUpBeforeJest30 } from './test-tools/testing/runner/jest-hooks.ts';
-import { addToJestConfig, resolveOwnFile } from './test-tools/testing/runner-config.ts';
-import { engineOfTests } from './test-tools/testing/setup.ts';
+import { addToJestConfig, resolveTidelockFile } from './test-tools/testing/runner-config.ts';
+import { getTestEngine } from './test-tools/testing/setup.ts';
 
 /**
  * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
@@ -30,7 +30,7 @@ import { engineOfTests } from './test-tools/testing/setup.ts';
  * });
  * ```
  */
-export const engine = engineOfTests(servers);
+export const engine = getTestEngine(servers);
 export { servers };
 
 /** Options of {@link withTidelock}. */
@@ -71,7 +71,7 @@ export function withTidelock<Config extends object>(
   checkImportOptions(importOptions);
   const extended = addLuaImports(
     redirect ? addToJestConfig(config, shareCode) : config,
-    resolveOwnFile('jest-transformer.cjs'),
+    resolveTidelockFile('jest-transformer.cjs'),
     importOptions,
   );
   if (luaCoverage) addLuaCoverage(process.env, config);

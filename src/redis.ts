@@ -19,9 +19,9 @@ export { servers };
 
 // Accept any version here, so that importing this module never fails on an old node-redis. Creating a client checks the
 // version.
-const real = loadInstalled('redis', '0') as typeof redis;
+const installedRedis = loadInstalled('redis', '0') as typeof redis;
 hookSockets();
-const embedded = embedNodeRedis(real, servers.router);
+const embedded = embedNodeRedis(installedRedis, servers.router);
 
 /**
  * Creates a node-redis client that connects to an embedded server. It accepts the usual options.
@@ -143,7 +143,9 @@ export const {
   defaultErrorFilter,
   defineScript,
   digest,
-} = real as typeof redis & Record<string, unknown>;
+} = installedRedis as typeof redis & Record<string, unknown>;
 
 /** The whole module as one object, for `import redis from 'redis'`. */
-export default { ...real, ...embedded, servers } as typeof redis & { readonly servers: typeof servers };
+export default { ...installedRedis, ...embedded, servers } as typeof redis & {
+  readonly servers: typeof servers;
+};

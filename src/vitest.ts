@@ -11,7 +11,7 @@
  * ```
  */
 import { servers } from './test-tools/testing/global-servers.ts';
-import { engineOfTests, serveTests } from './test-tools/testing/setup.ts';
+import { getTestEngine, setUpTestServer } from './test-tools/testing/setup.ts';
 
 /**
  * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
@@ -26,12 +26,12 @@ import { engineOfTests, serveTests } from './test-tools/testing/setup.ts';
  * });
  * ```
  */
-export const engine = engineOfTests(servers);
+export const engine = getTestEngine(servers);
 export { type PluginOptions, tidelock, type VitePlugin } from './vitest-plugin.ts';
 export { servers };
 
 // A configuration file imports this module for the plugin. There is no test file to serve then.
 if ('__vitest_worker__' in globalThis) {
   const { beforeEach, afterEach } = await import('vitest');
-  await serveTests(servers, { beforeEach, afterEach }, process.env);
+  await setUpTestServer(servers, { beforeEach, afterEach }, process.env);
 }

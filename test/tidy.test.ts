@@ -90,22 +90,22 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/free-memory.ts processMemoryBudget': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
-  'locks/redlock/instance/warning.ts printed':
+  'locks/redlock/instance/warning.ts printedWarnings':
     'a warning is printed once per process, however many Redlock objects it has',
-  'embedded/network/ioredis-connector.ts queues': 'one entry for each engine, held weakly',
+  'embedded/network/ioredis-connector.ts queuesByCore': 'one entry for each engine, held weakly',
   'vm/error/error.ts currentRecorder': 'set by code that enters a VM, and restored afterwards',
   'vm/value/hash.ts isValkey': 'set by code that enters a VM, and restored afterwards',
   'vm/value/cons-string.ts firstByte': 'written, but never read',
   'base/package-loader/loader.cjs loaded': 'the modules of this copy of the package',
   'base/package-loader/loader.cjs retained': 'the files of this copy of the package',
   'base/package-loader/loader.cjs codeCache': 'what V8 compiled of them, which has no visible effect',
-  'embedded/network/command-names.ts tables': 'a cache with the same result for all engines',
+  'embedded/network/command-names.ts nameTableCache': 'a cache with the same result for all engines',
   'embedded/scripting/coverage/coverage-directory.ts ofProcess':
     'the counts of the process, which have no effect on engines',
   'embedded/scripting/profile/profile-directory.ts ofProcess':
     'the times of the process, which have no effect on engines',
   'client/evalsha-command.ts factories': 'a cache with the same result for all clients of a class',
-  'client/direct-command.ts trials': "one entry for each of the user's clients, held weakly",
+  'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
   'client/subscriber.ts subscribers': "of the user's clients, one for each, which all locks share",
   'locks/redlock/hold/scope.ts scopes':
     'the async context, in which each Redlock only looks for its own locks',

@@ -3,7 +3,7 @@
  * each way, with faults.
  */
 import { printTable } from '../part/table.ts';
-import { best, faultsFor, lab, nameOf, SUBJECTS } from './simulation.ts';
+import { createFaults, lab, measureBestRate, nameOf, SUBJECTS } from './simulation.ts';
 
 const ROUNDS = 2_000;
 const TARGET_RATES = { port: 20_000, socket: 3_000 };
@@ -12,7 +12,7 @@ const size = { clients: 3, instances: 3 };
 const plan = lab.planOf({
   ...size,
   network: { leastUs: 400, mostUs: 600, lossShare: 0, jitterShare: 1 },
-  faults: faultsFor(10_000, size),
+  faults: createFaults(10_000, size),
   workload: { rounds: ROUNDS, resources: 50, thinkMs: 2, workMs: 2 },
 });
 
@@ -20,7 +20,7 @@ const rows = [];
 for (const subject of SUBJECTS) {
   rows.push({
     what: nameOf(subject),
-    ours: await best(subject, plan, ({ acquisitions, cpuSeconds }) => acquisitions / cpuSeconds),
+    ours: await measureBestRate(subject, plan, ({ acquisitions, cpuSeconds }) => acquisitions / cpuSeconds),
     peer: subject.client === undefined ? TARGET_RATES.port : TARGET_RATES.socket,
     against: 'what is to be reached',
     unit: 'acquisitions/s of a core',

@@ -1,18 +1,22 @@
 /** Measures the ratio of simulated to real time: 3 clients contend for one resource, with faults. */
 import { printTable } from '../part/table.ts';
-import { best, faultsFor, lab, nameOf, SUBJECTS } from './simulation.ts';
+import { createFaults, lab, measureBestRate, nameOf, SUBJECTS } from './simulation.ts';
 
 const ROUNDS = 500;
 const TARGET_RATIO = 100;
 
 const size = { clients: 3, instances: 3 };
-const plan = lab.planOf({ ...size, faults: faultsFor(30_000, size), workload: { rounds: ROUNDS } });
+const plan = lab.planOf({ ...size, faults: createFaults(30_000, size), workload: { rounds: ROUNDS } });
 
 const rows = [];
 for (const subject of SUBJECTS) {
   rows.push({
     what: nameOf(subject),
-    ours: await best(subject, plan, ({ simulatedSeconds, cpuSeconds }) => simulatedSeconds / cpuSeconds),
+    ours: await measureBestRate(
+      subject,
+      plan,
+      ({ simulatedSeconds, cpuSeconds }) => simulatedSeconds / cpuSeconds,
+    ),
     peer: TARGET_RATIO,
     against: 'what is to be reached',
     unit: 'simulated s/s of a core',

@@ -1,6 +1,6 @@
 /** Runs the lab for its benchmarks, and measures each run's real time and CPU time. */
-const built = new URL('../../dist/lab.js', import.meta.url).href;
-export const lab = (await import(built)) as typeof import('../../src/lab.ts');
+const builtLabUrl = new URL('../../dist/lab.js', import.meta.url).href;
+export const lab = (await import(builtLabUrl)) as typeof import('../../src/lab.ts');
 type Lab = typeof lab;
 export type Plan = ReturnType<Lab['planOf']>;
 export type History = Awaited<ReturnType<Lab['run']>>;
@@ -22,7 +22,7 @@ export function nameOf({ library, client }: Subject): string {
   return client === undefined ? `${library}, Instance port` : `${library} on real ${client}`;
 }
 
-export interface Measured {
+export interface Measurement {
   readonly history: History;
   readonly acquisitions: number;
   readonly cpuSeconds: number;
@@ -31,12 +31,12 @@ export interface Measured {
 }
 
 const pool = new lab.EnginePool();
-const compiled = new Map();
+const compiledScripts = new Map();
 
 /** One run, measured. */
-export async function simulate({ library, client }: Subject, seed: number, plan: Plan): Promise<Measured> {
+export async function simulate({ library, client }: Subject, seed: number, plan: Plan): Promise<Measurement> {
   const adapter = lab.libraryOf(library).open();
-  const packages = { compiled };
+  const packages = { compiled: compiledScripts };
   const level = client === undefined ? { packages } : { sockets: { client, ...packages } };
   const cpu = process.cpuUsage();
   const beganAtMs = performance.now();
@@ -57,10 +57,10 @@ const WARM_UPS = 10;
 const RUNS = 9;
 
 /** Returns the best of several runs, because other load on the machine can only make a run slower. */
-export async function best(
+export async function measureBestRate(
   subject: Subject,
   plan: Plan,
-  rateOf: (measured: Measured) => number,
+  rateOf: (measured: Measurement) => number,
 ): Promise<number> {
   const rates: number[] = [];
   for (let seed = 0; seed < WARM_UPS + RUNS; seed++) rates.push(rateOf(await simulate(subject, seed, plan)));
@@ -68,7 +68,7 @@ export async function best(
 }
 
 /** Returns a continuous series of every kind of fault that a run can survive. */
-export function faultsFor(ms: number, { clients, instances }: { clients: number; instances: number }) {
+export function createFaults(ms: number, { clients, instances }: { clients: number; instances: number }) {
   return Array.from({ length: Math.min(1_000, Math.floor(ms / 100)) }, (_, index) => {
     const on = { client: `c${(index % clients) + 1}`, instance: `i${(index % instances) + 1}` };
     const atMs = 100 * (index + 1);

@@ -13,10 +13,10 @@ import Redlock4 from 'redlock4';
  * Uses the build, because the benchmark runner would wrap every closure to name it, an overhead that the other
  * libraries don't have.
  */
-const built = new URL('../../dist/redlock.js', import.meta.url).href;
-export const { Redlock } = (await import(built)) as typeof import('tidelock/redlock');
-const builtDropIn = new URL('../../dist/node-redlock.js', import.meta.url).href;
-const { Redlock: DropIn } = (await import(builtDropIn)) as typeof import('tidelock/node-redlock');
+const builtRedlockUrl = new URL('../../dist/redlock.js', import.meta.url).href;
+export const { Redlock } = (await import(builtRedlockUrl)) as typeof import('tidelock/redlock');
+const builtDropInUrl = new URL('../../dist/node-redlock.js', import.meta.url).href;
+const { Redlock: DropIn } = (await import(builtDropInUrl)) as typeof import('tidelock/node-redlock');
 
 export type Release = () => Promise<unknown>;
 export type Acquire = (resource: string) => Promise<Release>;
@@ -33,7 +33,7 @@ export interface Contender {
 }
 
 export const TTL_MS = 10_000;
-const FOREVER = 1_000_000;
+const UNLIMITED_RETRY_COUNT = 1_000_000;
 /** Between 5 and 10 ms, where a library has jitter. */
 const POLL_MS = 5;
 
@@ -48,7 +48,7 @@ const tidelock: Contender = {
   },
 };
 
-const RETRY_FOREVER = { retryCount: FOREVER, retryDelay: POLL_MS, retryJitter: POLL_MS };
+const RETRY_FOREVER = { retryCount: UNLIMITED_RETRY_COUNT, retryDelay: POLL_MS, retryJitter: POLL_MS };
 
 const redlock4: Contender = {
   name: 'redlock 4.2.0',
@@ -62,7 +62,7 @@ const redlock4: Contender = {
 };
 
 /** A library with the API of redlock 5. */
-function likeRedlock5(
+function createRedlock5Contender(
   name: string,
   Class: new (clients: Redis[], settings: object) => Pick<Redlock5, 'acquire'>,
 ): Contender {
@@ -78,14 +78,14 @@ function likeRedlock5(
   };
 }
 
-const redlock5 = likeRedlock5('redlock 5.0.0-beta.2', Redlock5);
-const sesamecare = likeRedlock5('@sesamecare-oss/redlock', Sesamecare);
+const redlock5 = createRedlock5Contender('redlock 5.0.0-beta.2', Redlock5);
+const sesamecare = createRedlock5Contender('@sesamecare-oss/redlock', Sesamecare);
 
 const universal: Contender = {
   name: 'redlock-universal',
   open: (clients, retriesForever) => {
     const adapters = clients.map((client) => new IoredisAdapter(client));
-    const options = retriesForever ? { retryAttempts: FOREVER, retryDelay: POLL_MS } : {};
+    const options = retriesForever ? { retryAttempts: UNLIMITED_RETRY_COUNT, retryDelay: POLL_MS } : {};
     return async (resource) => {
       const lock = createRedlock({ adapters, key: resource, ttl: TTL_MS, ...options });
       const handle = await lock.acquire();
@@ -114,20 +114,20 @@ const semaphore: Contender = {
 };
 
 /** The same library with clients that send the commands of one turn of the event loop together. */
-function pipelined(contender: Contender): Contender {
+function withAutoPipelining(contender: Contender): Contender {
   const clientOptions = { enableAutoPipelining: true };
   return { ...contender, name: `${contender.name}, auto-pipelining`, clientOptions };
 }
 
-export const OURS = tidelock;
-export const DROP_IN = likeRedlock5('tidelock/node-redlock', DropIn);
+export const TIDELOCK_CONTENDER = tidelock;
+export const DROP_IN = createRedlock5Contender('tidelock/node-redlock', DropIn);
 export const PEERS: readonly Contender[] = [
   redlock4,
-  pipelined(redlock4),
+  withAutoPipelining(redlock4),
   redlock5,
-  pipelined(redlock5),
+  withAutoPipelining(redlock5),
   sesamecare,
   universal,
   semaphore,
 ];
-export const ALL: readonly Contender[] = [OURS, DROP_IN, ...PEERS];
+export const ALL_CONTENDERS: readonly Contender[] = [TIDELOCK_CONTENDER, DROP_IN, ...PEERS];

@@ -7,10 +7,10 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { median } from '../part/table.ts';
-import { ALL, type Contender } from './contender.ts';
+import { ALL_CONTENDERS, type Contender } from './contender.ts';
 import { type ConnectedLibrary, connectLibrary, startServers } from './stage.ts';
 
-const PROGRAM = fileURLToPath(import.meta.url);
+const THIS_FILE = fileURLToPath(import.meta.url);
 const WORKERS = 16;
 const HELD_MS = 1;
 /** The mean of the exponentially distributed pauses. */
@@ -29,13 +29,13 @@ interface Run {
 }
 
 /** `shared`: all workers have one client. `each`: a client each. `irregular`: the same, with pauses. */
-type Setting = 'shared' | 'each' | 'irregular';
+type ClientSetup = 'shared' | 'each' | 'irregular';
 
-async function oneRun(
+async function measureRun(
   players: readonly ConnectedLibrary[],
   instances: number,
   resource: string,
-  setting: Setting,
+  setting: ClientSetup,
 ): Promise<Run> {
   const counts = new Array<number>(WORKERS).fill(0);
   const distinct = new Set(players);
@@ -44,7 +44,7 @@ async function oneRun(
   const endMs = performance.now() + RUN_MS;
   const work = async (index: number) => {
     while (performance.now() < endMs) {
-      const letGo = await (players[index] as ConnectedLibrary).take(resource).catch(() => undefined);
+      const letGo = await (players[index] as ConnectedLibrary).acquire(resource).catch(() => undefined);
       if (letGo === undefined) continue;
       if (performance.now() > endMs + GRACE_MS) return void letGo().catch(() => {});
       counts[index] = (counts[index] ?? 0) + 1;
@@ -68,9 +68,13 @@ async function oneRun(
  * Performs all runs of one library in its own process, so that its abandoned callers don't keep polling during the next
  * library's runs.
  */
-async function runsOf(name: string, setting: Setting, ports: readonly string[]): Promise<Run[]> {
+async function measureInChildProcess(
+  name: string,
+  setting: ClientSetup,
+  ports: readonly string[],
+): Promise<Run[]> {
   const servers = ports.map((port) => ({ port: Number(port) }));
-  const contender = ALL.find((each) => each.name === name) as Contender;
+  const contender = ALL_CONTENDERS.find((each) => each.name === name) as Contender;
   const open = () => connectLibrary(contender, servers, true);
   const one = await open();
   const players = await Promise.all(
@@ -78,23 +82,23 @@ async function runsOf(name: string, setting: Setting, ports: readonly string[]):
   );
   const found: Run[] = [];
   for (let run = 0; run < RUNS; run++)
-    found.push(await oneRun(players, ports.length, `hot-${name}-${run}`, setting));
+    found.push(await measureRun(players, ports.length, `hot-${name}-${run}`, setting));
   return found;
 }
 
-async function compare(instances: number, setting: Setting): Promise<void> {
+async function compare(instances: number, setting: ClientSetup): Promise<void> {
   const servers = await startServers(instances);
   const ports = servers.map(({ port }) => String(port));
   const runs = new Map<string, Run[]>();
-  for (const { name } of ALL) {
-    const args = [...process.execArgv, PROGRAM, name, setting, ...ports];
+  for (const { name } of ALL_CONTENDERS) {
+    const args = [...process.execArgv, THIS_FILE, name, setting, ...ports];
     runs.set(name, JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
   }
   print(instances, setting, runs);
   for (const server of servers) server.stop();
 }
 
-function print(instances: number, setting: Setting, runs: ReadonlyMap<string, readonly Run[]>): void {
+function print(instances: number, setting: ClientSetup, runs: ReadonlyMap<string, readonly Run[]>): void {
   const whose = { shared: 'of one client', each: 'with a client each', irregular: 'that arrive irregularly' }[
     setting
   ];
@@ -120,7 +124,9 @@ function print(instances: number, setting: Setting, runs: ReadonlyMap<string, re
 
 const [name, setting, ...ports] = process.argv.slice(2);
 if (setting !== undefined) {
-  process.stdout.write(JSON.stringify(await runsOf(name as string, setting as Setting, ports)));
+  process.stdout.write(
+    JSON.stringify(await measureInChildProcess(name as string, setting as ClientSetup, ports)),
+  );
   process.exit();
 }
 if (name !== '--one-server') await compare(3, 'shared');

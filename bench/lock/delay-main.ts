@@ -8,13 +8,14 @@ const [port = 0, delayMs = 0] = process.argv.slice(2).map(Number);
 /** Timers count whole milliseconds, so the process sleeps in short steps, and reads its sockets in between. */
 const STEP_MS = 0.1;
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
-const delayed: { readonly dueAtMs: number; readonly send: () => void }[] = [];
+const delayedSends: { readonly dueAtMs: number; readonly send: () => void }[] = [];
 
 function drain(): void {
-  const leftMs = (delayed[0]?.dueAtMs ?? 0) - performance.now();
+  const leftMs = (delayedSends[0]?.dueAtMs ?? 0) - performance.now();
   if (leftMs > 0) Atomics.wait(sleeper, 0, 0, Math.min(leftMs, STEP_MS));
-  while ((delayed[0]?.dueAtMs ?? Number.POSITIVE_INFINITY) <= performance.now()) delayed.shift()?.send();
-  if (delayed.length > 0) setImmediate(drain);
+  while ((delayedSends[0]?.dueAtMs ?? Number.POSITIVE_INFINITY) <= performance.now())
+    delayedSends.shift()?.send();
+  if (delayedSends.length > 0) setImmediate(drain);
 }
 
 const proxy = createServer({ noDelay: true }, (client) => {
@@ -22,7 +23,7 @@ const proxy = createServer({ noDelay: true }, (client) => {
   server.on('error', () => {}).pipe(client);
   client.on('error', () => {}).on('close', () => server.destroy());
   client.on('data', (bytes) => {
-    if (delayed.push({ dueAtMs: performance.now() + delayMs, send: () => server.write(bytes) }) === 1)
+    if (delayedSends.push({ dueAtMs: performance.now() + delayMs, send: () => server.write(bytes) }) === 1)
       drain();
   });
 });

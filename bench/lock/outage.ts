@@ -5,18 +5,18 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { ALL, type Contender } from './contender.ts';
+import { ALL_CONTENDERS, type Contender } from './contender.ts';
 import { type ConnectedLibrary, connectLibrary, startServers } from './stage.ts';
 
 const CYCLES = 10_000;
 /** The time limit for a library that takes seconds per acquisition. */
 const LIMIT_MS = 12_000;
 /** An acquisition that hasn't settled after this time counts as never settling. */
-const NEVER_MS = 6_000;
+const ACQUIRE_TIMEOUT_MS = 6_000;
 const MIB = 2 ** 20;
 
 setFlagsFromString('--expose-gc');
-const collect = runInNewContext('gc') as () => void;
+const collectGarbage = runInNewContext('gc') as () => void;
 
 type Outage = 'well' | 'stalled' | 'dead';
 
@@ -32,12 +32,12 @@ interface Measurement {
 async function measure(contender: Contender, outage: Outage): Promise<Measurement> {
   const servers = await startServers(5);
   const player = await connectLibrary(contender, servers);
-  for (let i = 0; i < 300; i++) await (await player.take('before'))();
+  for (let i = 0; i < 300; i++) await (await player.acquire('before'))();
   const signal = SIGNALS[outage];
   if (signal !== undefined) for (const { pid } of servers.slice(0, 2)) process.kill(pid, signal);
-  const heapBefore = heap();
-  const tookMs = await acquisitions(player);
-  const backlogMiB = outage === 'well' ? 0 : Math.max(0, heap() - heapBefore) / 2 / MIB;
+  const heapBefore = measureHeap();
+  const tookMs = await timeAcquisitions(player);
+  const backlogMiB = outage === 'well' ? 0 : Math.max(0, measureHeap() - heapBefore) / 2 / MIB;
   player.close();
   for (const server of servers) server.stop();
   const sorted = [...tookMs].sort((a, b) => a - b);
@@ -45,28 +45,28 @@ async function measure(contender: Contender, outage: Outage): Promise<Measuremen
   return { cycles: tookMs.length, p50: at(0.5), p99: at(0.99), backlogMiB };
 }
 
-async function acquisitions(player: ConnectedLibrary): Promise<readonly number[]> {
+async function timeAcquisitions(player: ConnectedLibrary): Promise<readonly number[]> {
   const took: number[] = [];
   const endMs = performance.now() + LIMIT_MS;
   for (let i = 0; i < CYCLES && performance.now() < endMs; i++) {
     const startMs = performance.now();
-    const letGo = await withLimit(player.take(`r${i % 100}`));
+    const letGo = await withTimeout(player.acquire(`r${i % 100}`));
     took.push(performance.now() - startMs);
-    if (letGo !== undefined) await withLimit(letGo());
+    if (letGo !== undefined) await withTimeout(letGo());
   }
   return took;
 }
 
-async function withLimit<T>(promise: Promise<T>): Promise<T | undefined> {
+async function withTimeout<T>(promise: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), NEVER_MS);
+    timer = setTimeout(() => resolve(undefined), ACQUIRE_TIMEOUT_MS);
   });
   return Promise.race([promise.catch(() => undefined), late]).finally(() => clearTimeout(timer));
 }
 
-function heap(): number {
-  collect();
+function measureHeap(): number {
+  collectGarbage();
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
 }
@@ -74,18 +74,23 @@ function heap(): number {
 // An error that one library throws from a timer must not end the other measurements.
 process.on('uncaughtException', (error) => console.log(`  (thrown from a timer: ${error.message})`));
 
-function show(ms: number): string {
-  return ms >= NEVER_MS ? 'never' : `${ms.toFixed(2)} ms`;
+function formatMs(ms: number): string {
+  return ms >= ACQUIRE_TIMEOUT_MS ? 'never' : `${ms.toFixed(2)} ms`;
 }
 
 console.log(
   `\nTwo of five instances in trouble, up to ${CYCLES} locks one after another, options as shipped`,
 );
 console.log(`${'library'.padEnd(40)}trouble   locks   acquire p50   p99          backlog an instance`);
-for (const contender of ALL)
+for (const contender of ALL_CONTENDERS)
   for (const outage of ['well', 'stalled', 'dead'] as const) {
     const { cycles, p50, p99, backlogMiB } = await measure(contender, outage);
-    const cells = [outage.padEnd(10), String(cycles).padEnd(8), show(p50).padEnd(14), show(p99).padEnd(13)];
+    const cells = [
+      outage.padEnd(10),
+      String(cycles).padEnd(8),
+      formatMs(p50).padEnd(14),
+      formatMs(p99).padEnd(13),
+    ];
     console.log(`${contender.name.padEnd(40)}${cells.join('')}${backlogMiB.toFixed(2)} MiB`);
   }
 process.exit(0);

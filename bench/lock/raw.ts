@@ -12,58 +12,61 @@ const RELEASE =
 const LINE_END = '\r\n';
 
 /** Returns the commands that acquire and release one lock. */
-export type Commands = (resource: string, value: string) => readonly [acquire: string[], release: string[]];
+export type LockCommandBuilder = (
+  resource: string,
+  value: string,
+) => readonly [acquire: string[], release: string[]];
 
-const bare: Commands = (resource, value) => [
+const buildBareCommands: LockCommandBuilder = (resource, value) => [
   ['EVALSHA', sha1(ACQUIRE), '1', resource, value, String(TTL_MS)],
   ['EVALSHA', sha1(RELEASE), '1', resource, value],
 ];
 
 export class RawLocks {
-  readonly #commands: Commands;
-  readonly #wires: readonly Wire[];
-  readonly #votes: number;
-  #claims = 0;
+  readonly #buildCommands: LockCommandBuilder;
+  readonly #connections: readonly RawConnection[];
+  readonly #quorum: number;
+  #acquisitionCount = 0;
 
-  private constructor(wires: readonly Wire[], commands: Commands) {
-    this.#commands = commands;
-    this.#wires = wires;
-    this.#votes = Math.floor(wires.length / 2) + 1;
+  private constructor(wires: readonly RawConnection[], commands: LockCommandBuilder) {
+    this.#buildCommands = commands;
+    this.#connections = wires;
+    this.#quorum = Math.floor(wires.length / 2) + 1;
   }
 
-  static async open(ports: readonly number[], commands = bare): Promise<RawLocks> {
-    const wires = await Promise.all(ports.map((port) => Wire.open(port)));
+  static async open(ports: readonly number[], commands = buildBareCommands): Promise<RawLocks> {
+    const wires = await Promise.all(ports.map((port) => RawConnection.open(port)));
     for (const wire of wires)
       for (const script of [ACQUIRE, RELEASE])
         await new Promise((resolve) => wire.send(encodeCommand('SCRIPT', 'LOAD', script), resolve));
     return new RawLocks(wires, commands);
   }
 
-  async take(resource: string): Promise<Release> {
-    const [acquire, release] = this.#commands(resource, `raw-${++this.#claims}`);
+  async acquire(resource: string): Promise<Release> {
+    const [acquire, release] = this.#buildCommands(resource, `raw-${++this.#acquisitionCount}`);
     await this.#sendToQuorum(encodeCommand(...acquire));
     return () => this.#sendToQuorum(encodeCommand(...release));
   }
 
   close(): void {
-    for (const wire of this.#wires) wire.close();
+    for (const wire of this.#connections) wire.close();
   }
 
   #sendToQuorum(request: string): Promise<void> {
     return new Promise((resolve) => {
       let answered = 0;
       const onAnswer = () => {
-        if (++answered === this.#votes) resolve();
+        if (++answered === this.#quorum) resolve();
       };
-      for (const wire of this.#wires) wire.send(request, onAnswer);
+      for (const wire of this.#connections) wire.send(request, onAnswer);
     });
   }
 }
 
 /** One socket. Requests sent in the same tick are written together. A reply is one line, or two for a bulk string. */
-class Wire {
+class RawConnection {
   readonly #socket: Socket;
-  readonly #waiting: (() => void)[] = [];
+  readonly #replyCallbacks: (() => void)[] = [];
   #outgoing = '';
   #incoming = '';
 
@@ -73,9 +76,9 @@ class Wire {
     socket.on('data', (chunk) => this.#read(chunk.toString('latin1')));
   }
 
-  static open(port: number): Promise<Wire> {
+  static open(port: number): Promise<RawConnection> {
     return new Promise((resolve) => {
-      const socket = connect(port, '127.0.0.1', () => resolve(new Wire(socket)));
+      const socket = connect(port, '127.0.0.1', () => resolve(new RawConnection(socket)));
     });
   }
 
@@ -86,7 +89,7 @@ class Wire {
         this.#outgoing = '';
       });
     this.#outgoing += request;
-    this.#waiting.push(onAnswer);
+    this.#replyCallbacks.push(onAnswer);
   }
 
   close(): void {
@@ -102,7 +105,7 @@ class Wire {
       const last = isBulk ? this.#incoming.indexOf(LINE_END, end + 1) : end;
       if (last < 0) return;
       this.#incoming = this.#incoming.slice(last + LINE_END.length);
-      this.#waiting.shift()?.();
+      this.#replyCallbacks.shift()?.();
     }
   }
 }
@@ -111,12 +114,12 @@ function encodeCommand(...parts: readonly string[]): string {
   return `*${parts.length}\r\n${parts.map((part) => `$${part.length}\r\n${part}\r\n`).join('')}`;
 }
 
-const digests = new Map<string, string>();
+const sha1BySource = new Map<string, string>();
 function sha1(source: string): string {
-  let digest = digests.get(source);
+  let digest = sha1BySource.get(source);
   if (digest === undefined) {
     digest = createHash('sha1').update(source).digest('hex');
-    digests.set(source, digest);
+    sha1BySource.set(source, digest);
   }
   return digest;
 }

@@ -17,7 +17,7 @@ type Using = (name: string, callback: () => Promise<unknown>) => Promise<unknown
 interface Scenario {
   connect(): Client;
   /** Resolves when the event has begun, or for a restart when the server is back. */
-  strike(): Promise<unknown>;
+  injectFault(): Promise<unknown>;
   stop(): Promise<unknown>;
 }
 
@@ -25,7 +25,7 @@ interface Scenario {
 const JOB_MS = 42_000;
 const PROBE_EVERY_MS = 100;
 /** One hash slot, so that the failover concerns all locks. */
-const TAG = '{bench}';
+const HASH_TAG = '{bench}';
 
 const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
   tidelock: (client) => {
@@ -38,36 +38,43 @@ const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
   },
 };
 
-async function single(strike: (server: RedisProcess) => Promise<unknown>): Promise<Scenario> {
+async function createSingleServerScenario(
+  strike: (server: RedisProcess) => Promise<unknown>,
+): Promise<Scenario> {
   const server = await RedisProcess.start();
-  return { connect: () => new Redis(server.port), strike: () => strike(server), stop: () => server.stop() };
+  return {
+    connect: () => new Redis(server.port),
+    injectFault: () => strike(server),
+    stop: () => server.stop(),
+  };
 }
 
-async function sentinel(isPlanned: boolean): Promise<Scenario> {
+async function createSentinelScenario(isPlanned: boolean): Promise<Scenario> {
   const { sentinels, master, stop } = await startSentinelSetup();
   return {
     connect: () => new Redis({ sentinels: [...sentinels], name: MASTER_NAME }),
-    strike: () =>
+    injectFault: () =>
       isPlanned ? askSentinel(sentinels[0]?.port ?? 0, 'SENTINEL', 'FAILOVER', MASTER_NAME) : master.kill(),
     stop,
   };
 }
 
 const SCENARIOS: Readonly<Record<string, () => Promise<Scenario>>> = {
-  'clean restart': () => single((server) => server.call('SAVE').then(() => server.restart())),
+  'clean restart': () =>
+    createSingleServerScenario((server) => server.call('SAVE').then(() => server.restart())),
   'crash, older snapshot': async () => {
-    const scenario = await single((server) => server.restart());
+    const scenario = await createSingleServerScenario((server) => server.restart());
     // The snapshot is taken before the jobs begin.
     return { ...scenario, connect: () => saveWhenUsed(scenario.connect()) };
   },
-  'empty restart': () => single((server) => server.restartEmpty()),
-  'Sentinel, master killed': () => sentinel(false),
-  'SENTINEL FAILOVER': () => sentinel(true),
+  'empty restart': () => createSingleServerScenario((server) => server.restartEmpty()),
+  'Sentinel, master killed': () => createSentinelScenario(false),
+  'SENTINEL FAILOVER': () => createSentinelScenario(true),
   'cluster, master killed': async () => {
     const { nodes, masterOf, stop } = await startCluster();
     return {
       connect: () => new Cluster([...nodes]),
-      strike: async () => (await masterOf(slotOf(TAG))).kill(),
+      injectFault: async () => (await masterOf(slotOf(HASH_TAG))).kill(),
       stop,
     };
   },
@@ -79,13 +86,17 @@ function saveWhenUsed(client: Client): Client {
 }
 
 /** Reports the longest gap between two locks, and the job's outcome. */
-async function watch(library: string, scenario: Scenario, faultInjected: Promise<unknown>): Promise<string> {
+async function observeOutage(
+  library: string,
+  scenario: Scenario,
+  faultInjected: Promise<unknown>,
+): Promise<string> {
   const clients = [scenario.connect(), scenario.connect()].map((client) => client.on('error', () => {}));
   const [holder, prober] = clients.map((client) => LIBRARIES[library]?.(client)) as [Using, Using];
-  const probe = () => prober(`${TAG}probe of ${library}`, async () => {});
+  const probe = () => prober(`${HASH_TAG}probe of ${library}`, async () => {});
   await probe();
   await sleep(1_000);
-  const job = holder(`${TAG}job of ${library}`, () => sleep(JOB_MS)).then(
+  const job = holder(`${HASH_TAG}job of ${library}`, () => sleep(JOB_MS)).then(
     () => 'finishes',
     () => 'fails',
   );
@@ -107,9 +118,9 @@ async function watch(library: string, scenario: Scenario, faultInjected: Promise
 
 async function runScenario([name, open]: readonly [string, () => Promise<Scenario>]): Promise<string> {
   const scenario = await open();
-  const faultInjected = sleep(3_000).then(() => scenario.strike());
+  const faultInjected = sleep(3_000).then(() => scenario.injectFault());
   const cells = await Promise.all(
-    Object.keys(LIBRARIES).map((library) => watch(library, scenario, faultInjected)),
+    Object.keys(LIBRARIES).map((library) => observeOutage(library, scenario, faultInjected)),
   );
   await scenario.stop();
   return [name, ...cells].map((cell) => cell.padEnd(28)).join('');

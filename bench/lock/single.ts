@@ -9,17 +9,17 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median } from '../part/table.ts';
-import { ALL } from './contender.ts';
+import { ALL_CONTENDERS } from './contender.ts';
 import {
   connectLibrary,
   connectRawBaseline,
   connectScriptBaseline,
-  FLOOR,
-  RAW,
+  RAW_BASELINE_NAME,
+  SCRIPT_BASELINE_NAME,
   startServers,
 } from './stage.ts';
 
-const WORKS = {
+const WORKLOADS = {
   alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000 },
   together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000 },
   warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 10_000, locks: 5_000 },
@@ -30,11 +30,11 @@ const WORKS = {
     locks: 2_000,
   },
 } as const;
-type Work = keyof typeof WORKS;
+type Workload = keyof typeof WORKLOADS;
 /** The proxy's own hops and the imprecision of its sleep add the rest of the 0.5 ms. */
 const DELAY_MS = 0.35;
 
-interface Measured {
+interface Measurement {
   readonly rate: number;
   readonly p99Ms: number;
   /** CPU time for each lock. */
@@ -42,12 +42,12 @@ interface Measured {
   readonly serverMicros: number;
 }
 
-async function measure(name: string, work: Work, port: number): Promise<Measured> {
-  const contender = ALL.find((each) => each.name === name);
+async function measure(name: string, work: Workload, port: number): Promise<Measurement> {
+  const contender = ALL_CONTENDERS.find((each) => each.name === name);
   const servers = [{ port }];
   const player = await (contender
     ? connectLibrary(contender, servers)
-    : name === RAW
+    : name === RAW_BASELINE_NAME
       ? connectRawBaseline(servers)
       : connectScriptBaseline(port));
   const admin = new Redis(port);
@@ -56,11 +56,11 @@ async function measure(name: string, work: Work, port: number): Promise<Measured
     return (Number(system) + Number(user)) * 1e6;
   };
   const tookMs: number[] = [];
-  const { names, warmUps, locks } = WORKS[work];
+  const { names, warmUps, locks } = WORKLOADS[work];
   const cycles = async (resource: string, count: number) => {
     for (let i = 0; i < count; i++) {
       const startMs = performance.now();
-      const release = await player.take(resource);
+      const release = await player.acquire(resource);
       tookMs.push(performance.now() - startMs);
       await release();
     }
@@ -83,7 +83,7 @@ async function measure(name: string, work: Work, port: number): Promise<Measured
 }
 
 /** Starts the delaying proxy, prints the round trip of a PING through it, and resolves to its port. */
-async function startDelay(port: string): Promise<string> {
+async function startDelayProxy(port: string): Promise<string> {
   const main = fileURLToPath(new URL('delay-main.ts', import.meta.url));
   const { stdout } = spawn(process.execPath, [...process.execArgv, main, port, String(DELAY_MS)]);
   const delayed = Number(String(await once(stdout, 'data')));
@@ -101,21 +101,21 @@ async function startDelay(port: string): Promise<string> {
 
 async function compare(rounds: number, filters: readonly string[]): Promise<void> {
   const [server] = await startServers(1);
-  const names = [...ALL.map(({ name }) => name), FLOOR, RAW].filter(
+  const names = [...ALL_CONTENDERS.map(({ name }) => name), SCRIPT_BASELINE_NAME, RAW_BASELINE_NAME].filter(
     (name) => filters.length === 0 || filters.some((part) => name.includes(part)),
   );
-  for (const work of Object.keys(WORKS) as Work[]) {
-    const port = work === 'distant' ? await startDelay(String(server?.port)) : String(server?.port);
-    const found = new Map<string, Measured[]>(names.map((name) => [name, []]));
+  for (const work of Object.keys(WORKLOADS) as Workload[]) {
+    const port = work === 'distant' ? await startDelayProxy(String(server?.port)) : String(server?.port);
+    const found = new Map<string, Measurement[]>(names.map((name) => [name, []]));
     for (let round = 0; round < rounds; round++)
       for (const [name, all] of found) {
         const args = [...process.execArgv, fileURLToPath(import.meta.url), '--measure', name, work, port];
         all.push(JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
       }
-    console.log(`\nOne server, ${WORKS[work].title}`);
+    console.log(`\nOne server, ${WORKLOADS[work].title}`);
     console.log(`${'library'.padEnd(42)}locks/s   p99 ms    client µs server µs`);
     for (const [name, all] of found) {
-      const cell = (field: keyof Measured, digits = 0) =>
+      const cell = (field: keyof Measurement, digits = 0) =>
         median(all.map((each) => each[field]))
           .toFixed(digits)
           .padEnd(10);
@@ -129,6 +129,6 @@ async function compare(rounds: number, filters: readonly string[]): Promise<void
 
 const [first = '5', ...rest] = process.argv.slice(2);
 if (first === '--measure')
-  console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Work, Number(rest[2]))));
+  console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Workload, Number(rest[2]))));
 else await compare(Number(first), rest);
 process.exit(0);

@@ -2,11 +2,11 @@
 import { Redis } from 'ioredis';
 import { type ServerProcess, startRedis } from '../part/server-process.ts';
 import { type Acquire, type Contender, Redlock } from './contender.ts';
-import { type Commands, RawLocks } from './raw.ts';
+import { type LockCommandBuilder, RawLocks } from './raw.ts';
 
 export interface ConnectedLibrary {
   readonly name: string;
-  readonly take: Acquire;
+  readonly acquire: Acquire;
   readonly clients: readonly Redis[];
   /** Commands sent to all instances so far; 0 for bare sockets, which are not counted. */
   commands(): number;
@@ -14,10 +14,10 @@ export interface ConnectedLibrary {
 }
 
 /** The name of the baseline. */
-export const RAW = 'bare scripts, raw sockets';
+export const RAW_BASELINE_NAME = 'bare scripts, raw sockets';
 
 /** The cost of tidelock's guarantees in the server, without its client and without batching. */
-export const FLOOR = "tidelock's scripts, raw sockets";
+export const SCRIPT_BASELINE_NAME = "tidelock's scripts, raw sockets";
 
 /** A server's address. */
 type Address = Pick<ServerProcess, 'port'>;
@@ -44,25 +44,25 @@ export async function connectLibrary(
       return send(...call);
     };
   }
-  const take = contender.open(clients, isPatient);
-  await (await take('warm'))();
+  const acquire = contender.open(clients, isPatient);
+  await (await acquire('warm'))();
   const close = () => {
     for (const client of clients) client.disconnect();
   };
-  return { name: contender.name, take, clients, commands: () => sent, close };
+  return { name: contender.name, acquire, clients, commands: () => sent, close };
 }
 
 export async function connectRawBaseline(
   servers: readonly Address[],
-  commands?: Commands,
+  commands?: LockCommandBuilder,
 ): Promise<ConnectedLibrary> {
   const raw = await RawLocks.open(
     servers.map(({ port }) => port),
     commands,
   );
   return {
-    name: RAW,
-    take: (resource) => raw.take(resource),
+    name: RAW_BASELINE_NAME,
+    acquire: (resource) => raw.acquire(resource),
     clients: [],
     commands: () => 0,
     close: () => raw.close(),

@@ -5,9 +5,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { median, printTable, type Row } from '../part/table.ts';
-import { ALL, OURS } from './contender.ts';
-import type { Measured, Work } from './player-main.ts';
-import { RAW, startServers } from './stage.ts';
+import { ALL_CONTENDERS, TIDELOCK_CONTENDER } from './contender.ts';
+import type { Measurement, Workload } from './player-main.ts';
+import { RAW_BASELINE_NAME, startServers } from './stage.ts';
 
 const WARM_ROUNDS = 3;
 const ROUNDS = 7;
@@ -15,29 +15,31 @@ const ROUNDS = 7;
 const servers = await startServers(5);
 const ports = servers.map(({ port }) => String(port));
 
-async function open(name: string): Promise<ChildProcess> {
+async function startWorker(name: string): Promise<ChildProcess> {
   const player = fork(new URL('player-main.ts', import.meta.url), [name, ...ports]);
   await once(player, 'message');
   return player;
 }
 
-const players = new Map<string, ChildProcess>();
-for (const name of [...ALL.map((contender) => contender.name), RAW]) players.set(name, await open(name));
+const workersByName = new Map<string, ChildProcess>();
+for (const name of [...ALL_CONTENDERS.map((contender) => contender.name), RAW_BASELINE_NAME])
+  workersByName.set(name, await startWorker(name));
 
-async function ask(player: ChildProcess, work: Work): Promise<Measured> {
+async function requestMeasurement(player: ChildProcess, work: Workload): Promise<Measurement> {
   player.send(work);
-  const [measured] = (await once(player, 'message')) as [Measured];
+  const [measured] = (await once(player, 'message')) as [Measurement];
   return measured;
 }
 
-async function measure(work: Work): Promise<ReadonlyMap<string, Measured>> {
-  const rounds = new Map<string, Measured[]>([...players.keys()].map((name) => [name, []]));
+async function measure(work: Workload): Promise<ReadonlyMap<string, Measurement>> {
+  const rounds = new Map<string, Measurement[]>([...workersByName.keys()].map((name) => [name, []]));
   for (let round = 0; round < WARM_ROUNDS + ROUNDS; round++)
-    for (const [name, player] of players) {
-      const measured = await ask(player, work);
+    for (const [name, player] of workersByName) {
+      const measured = await requestMeasurement(player, work);
       if (round >= WARM_ROUNDS) rounds.get(name)?.push(measured);
     }
-  const middle = (found: readonly Measured[], of: keyof Measured) => median(found.map((each) => each[of]));
+  const middle = (found: readonly Measurement[], of: keyof Measurement) =>
+    median(found.map((each) => each[of]));
   return new Map(
     [...rounds].map(([name, found]) => [
       name,
@@ -51,30 +53,30 @@ async function measure(work: Work): Promise<ReadonlyMap<string, Measured>> {
   );
 }
 
-function rows(
+function buildRateRows(
   what: string,
-  found: ReadonlyMap<string, Measured>,
+  found: ReadonlyMap<string, Measurement>,
   reaches: readonly number[],
 ): readonly Row[] {
   const [reachPeer = 1, reachRaw = 1] = reaches;
-  const ours = found.get(OURS.name)?.rate ?? 0;
+  const ours = found.get(TIDELOCK_CONTENDER.name)?.rate ?? 0;
   return [...found].flatMap(([name, { rate }]): readonly Row[] => {
-    if (name === OURS.name) return [];
-    const reach = name === RAW ? reachRaw : reachPeer;
+    if (name === TIDELOCK_CONTENDER.name) return [];
+    const reach = name === RAW_BASELINE_NAME ? reachRaw : reachPeer;
     return [{ what, ours, peer: rate, against: name, unit: 'cycles/s', better: 'higher', reach }];
   });
 }
 
 /** Other load on the machine affects rates more than CPU time. */
-function cpuRows(
+function buildCpuRows(
   what: string,
-  found: ReadonlyMap<string, Measured>,
+  found: ReadonlyMap<string, Measurement>,
   reaches: readonly number[],
 ): readonly Row[] {
   const [reachPeer = 1, reachRaw = 1] = reaches;
-  const ours = found.get(OURS.name)?.cpuMicros ?? 0;
+  const ours = found.get(TIDELOCK_CONTENDER.name)?.cpuMicros ?? 0;
   return [...found].flatMap(([name, { cpuMicros }]): readonly Row[] =>
-    name === OURS.name
+    name === TIDELOCK_CONTENDER.name
       ? []
       : [
           {
@@ -84,22 +86,22 @@ function cpuRows(
             against: name,
             unit: 'µs',
             better: 'lower',
-            reach: name === RAW ? reachRaw : reachPeer,
+            reach: name === RAW_BASELINE_NAME ? reachRaw : reachPeer,
           },
         ],
   );
 }
 
-const alone = await measure('alone');
-const together = await measure('together');
+const serialResults = await measure('alone');
+const concurrentResults = await measure('together');
 printTable('Acquire and release, 5 instances', [
-  ...rows('one after another', alone, [1.15, 0.85]),
-  ...cpuRows('the same, CPU of the client', alone, [0.9, 2]),
-  ...rows('64 resources at once', together, [2, 0]),
-  ...cpuRows('the same, CPU of the client', together, [0.5, 2]),
+  ...buildRateRows('one after another', serialResults, [1.15, 0.85]),
+  ...buildCpuRows('the same, CPU of the client', serialResults, [0.9, 2]),
+  ...buildRateRows('64 resources at once', concurrentResults, [2, 0]),
+  ...buildCpuRows('the same, CPU of the client', concurrentResults, [0.5, 2]),
   {
     what: 'a lock with its fencing token',
-    ours: alone.get(OURS.name)?.commands ?? 0,
+    ours: serialResults.get(TIDELOCK_CONTENDER.name)?.commands ?? 0,
     peer: 2,
     against: 'one acquire, one release',
     unit: 'commands an instance',
@@ -108,7 +110,7 @@ printTable('Acquire and release, 5 instances', [
   },
 ]);
 console.log('\n99th percentile of the time to acquire, one after another');
-for (const [name, { p99Ms }] of alone) console.log(`${name.padEnd(40)}${p99Ms.toFixed(2)} ms`);
-for (const player of players.values()) player.kill();
+for (const [name, { p99Ms }] of serialResults) console.log(`${name.padEnd(40)}${p99Ms.toFixed(2)} ms`);
+for (const player of workersByName.values()) player.kill();
 for (const server of servers) server.stop();
 process.exit(0);

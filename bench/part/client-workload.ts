@@ -9,20 +9,20 @@ export interface Client {
 
 export const VALUE = 'sixteen bytes...';
 const KEYS = Array.from({ length: 10_000 }, (_, index) => `user:${index}`);
-const BATCH = 100;
+const BATCH_SIZE = 100;
 const ROUNDS = 31;
 
 export interface Workload {
   readonly what: string;
   readonly command: 'get' | 'set';
   /** Commands in each write to the connection. */
-  readonly perWrite: number;
+  readonly commandsPerWrite: number;
   /** Sends one command for each key. */
   run(client: Client): Promise<void>;
 }
 
 /** The number of commands in one run of a workload. */
-export const COMMANDS = KEYS.length;
+export const COMMANDS_PER_RUN = KEYS.length;
 
 export const WORKLOADS: readonly Workload[] = (['set', 'get'] as const).flatMap((command): Workload[] => {
   const words = (key: string): string[] => (command === 'get' ? [command, key] : [command, key, VALUE]);
@@ -30,25 +30,25 @@ export const WORKLOADS: readonly Workload[] = (['set', 'get'] as const).flatMap(
     {
       what: `${command.toUpperCase()}, awaited one by one`,
       command,
-      perWrite: 1,
+      commandsPerWrite: 1,
       async run(client) {
         for (const key of KEYS) await (command === 'get' ? client.get(key) : client.set(key, VALUE));
       },
     },
     {
-      what: `${command.toUpperCase()}, pipelines of ${BATCH}`,
+      what: `${command.toUpperCase()}, pipelines of ${BATCH_SIZE}`,
       command,
-      perWrite: BATCH,
+      commandsPerWrite: BATCH_SIZE,
       async run(client) {
-        for (let at = 0; at < KEYS.length; at += BATCH)
-          await client.pipeline(KEYS.slice(at, at + BATCH).map(words)).exec();
+        for (let at = 0; at < KEYS.length; at += BATCH_SIZE)
+          await client.pipeline(KEYS.slice(at, at + BATCH_SIZE).map(words)).exec();
       },
     },
   ];
 });
 
 /** Runs the contenders in turns, and returns each one's median rate in operations per second of CPU time. */
-export async function ratesInTurns(
+export async function measureInterleavedRates(
   contenders: readonly (readonly [operations: number, run: () => Promise<unknown>])[],
 ): Promise<number[]> {
   const rates = contenders.map((): number[] => []);

@@ -26,7 +26,7 @@ redis.register_function{function_name='one', callback=function() return 1 end, f
  * Returns requests that create a value of each type with `size` elements or bytes, a second one to combine it with, and
  * `size` keys.
  */
-export function fillingRequests(size: number): string[][] {
+export function createSeedRequests(size: number): string[][] {
   const numbers = Array.from({ length: size }, (_, i) => i);
   const filled = (
     command: string,

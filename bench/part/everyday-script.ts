@@ -10,14 +10,16 @@ export interface EverydayScript {
   readonly args?: readonly string[];
 }
 
-const BULLMQ = fileURLToPath(new URL('../../node_modules/bullmq/dist/cjs/scripts', import.meta.url));
-const { addStandardJob } = createRequire(import.meta.url)(`${BULLMQ}/addStandardJob-9.js`);
+const BULLMQ_SCRIPTS_DIRECTORY = fileURLToPath(
+  new URL('../../node_modules/bullmq/dist/cjs/scripts', import.meta.url),
+);
+const { addStandardJob } = createRequire(import.meta.url)(`${BULLMQ_SCRIPTS_DIRECTORY}/addStandardJob-9.js`);
 const QUEUE_KEYS = 'wait paused meta id completed delayed active events marker'.split(' ');
 /**
  * The job's arguments: prefix, ID, name and timestamp in MessagePack; the data in JSON; and `{attempts: 3}` in
  * MessagePack.
  */
-const JOB = ['\x94\xa7bull:q:\xa0\xa3job\xce\x65\x53\xf1\x00', '{"to":"user"}', '\x81\xa8attempts\x03'];
+const JOB_ARGS = ['\x94\xa7bull:q:\xa0\xa3job\xce\x65\x53\xf1\x00', '{"to":"user"}', '\x81\xa8attempts\x03'];
 
 const repeat = (times: number, work: string): string => `for i = 1, ${times} do ${work} end`;
 
@@ -28,7 +30,7 @@ export const EVERYDAY_SCRIPTS: Readonly<Record<string, EverydayScript>> = {
   "BullMQ's add": {
     source: addStandardJob.content,
     keys: QUEUE_KEYS.map((name) => `bull:q:${name}`),
-    args: JOB,
+    args: JOB_ARGS,
   },
   'a table of 100,000': { source: `local t = {} ${repeat(100_000, 't[i] = i')} return #t` },
   'a reply of 10,000': { source: `local t = {} ${repeat(10_000, 't[i] = i')} return t` },

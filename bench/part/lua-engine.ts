@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { LuaFactory } from 'wasmoon';
 import { median } from './table.ts';
 
-export interface Timed {
+export interface Timing {
   /** Median CPU time of the runs after the warm-ups. */
   readonly ms: number;
   /** The integer that the program returned. */
@@ -13,7 +13,7 @@ export interface Timed {
 
 const WARM_UPS = 2;
 
-function timed(run: () => unknown, runs: number): Timed {
+function timeRuns(run: () => unknown, runs: number): Timing {
   let answer: unknown;
   const times: number[] = [];
   for (let i = -WARM_UPS; i < runs; i++) {
@@ -38,8 +38,8 @@ function textOf(answer: unknown): string {
 }
 
 /** Creates one engine from the built package, and returns a function that times a program on it. */
-export async function ourTimes(): Promise<
-  (source: string, runs: number) => Timed & { readonly firstMs: number }
+export async function createTidelockTimer(): Promise<
+  (source: string, runs: number) => Timing & { readonly firstMs: number }
 > {
   const { Engine } = (await import('../../dist/index.js' as string)) as typeof import('tidelock');
   const engine = new Engine();
@@ -48,14 +48,14 @@ export async function ourTimes(): Promise<
     const before = process.cpuUsage();
     engine.eval(source);
     const firstMs = cpuMs(before);
-    return { ...timed(() => engine.eval(source), runs), firstMs };
+    return { ...timeRuns(() => engine.eval(source), runs), firstMs };
   };
 }
 
-export const LUA_PROCESSES = { lua: 'lua5.1', luajit: 'luajit' } as const;
+export const LUA_EXECUTABLES = { lua: 'lua5.1', luajit: 'luajit' } as const;
 
 /** Times a program in a native interpreter. Returns undefined if the interpreter isn't installed. */
-export function luaTimes(command: string, source: string, runs: number): Timed | undefined {
+export function timeNativeLua(command: string, source: string, runs: number): Timing | undefined {
   const driver = `local f = assert(loadstring(io.read('*a'), '=user_script'))
     local times, answer = {}
     for i = ${1 - WARM_UPS}, ${runs} do
@@ -74,14 +74,14 @@ export function luaTimes(command: string, source: string, runs: number): Timed |
 /** Lua 5.3 and 5.4 moved `unpack` to `table.unpack`. */
 const PRELUDE = 'unpack = unpack or table.unpack ';
 
-export function fengariTimes(source: string, runs: number): Timed {
+export function timeFengari(source: string, runs: number): Timing {
   const { lua, lauxlib, lualib, to_luastring: bytes } = createRequire(import.meta.url)('fengari');
   const state = lauxlib.luaL_newstate();
   lualib.luaL_openlibs(state);
   const chunk = bytes(`${PRELUDE}return function() ${source} end`);
   lauxlib.luaL_loadbuffer(state, chunk, chunk.length, bytes('=user_script'));
   lua.lua_call(state, 0, 1);
-  return timed(() => {
+  return timeRuns(() => {
     lua.lua_pushvalue(state, -1);
     if (lua.lua_pcall(state, 0, 1, 0) !== 0) return lua.lua_tojsstring(state, -1);
     const answer = lua.lua_tonumber(state, -1);
@@ -90,11 +90,11 @@ export function fengariTimes(source: string, runs: number): Timed {
   }, runs);
 }
 
-export async function wasmoonTimes(source: string, runs: number): Promise<Timed> {
+export async function timeWasmoon(source: string, runs: number): Promise<Timing> {
   const engine = await new LuaFactory().createEngine();
   const run = (await engine.doString(`${PRELUDE}return function() ${source} end`)) as () => unknown;
   try {
-    return timed(run, runs);
+    return timeRuns(run, runs);
   } finally {
     engine.global.close();
   }

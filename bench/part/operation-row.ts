@@ -4,7 +4,7 @@
  */
 
 /** Strings and tables that several rows use. */
-const SHARED: Readonly<Record<string, string>> = {
+const SHARED_SETUP_CODE: Readonly<Record<string, string>> = {
   TEXT: "local text = string.rep('hello world, this is a text. ', 40)",
   HUNDRED: 'local list = {} for n = 1, 100 do list[n] = n end',
   NAMED: "local names = {} for n = 1, 100 do names['k' .. n] = n end",
@@ -13,7 +13,7 @@ const SHARED: Readonly<Record<string, string>> = {
   PACKED: "local packed = struct.pack('>I4hd', 7, 5, 1.5)",
 };
 
-const LUA = `
+const LANGUAGE_ROWS = `
 arithmetic | local x = 1 | x = (x * 3 + i) % 1000003
 arithmetic: fractions | local x = 1.5 | x = x / 1.0001 + i ^ 0.5
 string: join | local s | s = 'key:' .. i .. ':x'
@@ -51,7 +51,7 @@ tonumber | local n | n = tonumber('123.456')
 tonumber: base 16 | local n | n = tonumber('ff', 16)
 math | local n | n = math.sqrt(i) + math.sin(i) + math.log(i)`;
 
-const LIBRARIES = `
+const LIBRARY_ROWS = `
 string.sub | TEXT local s | s = text:sub(i % 50, i % 50 + 10)
 string.byte | TEXT | local a, b, c = text:byte(1, 50)
 string.rep | | local s = ('ab'):rep(100)
@@ -93,7 +93,7 @@ bit | local x = 0 | x = bit.bxor(bit.lshift(x, 1), bit.band(i, 255))
 redis.sha1hex | | local s = redis.sha1hex('k' .. i)
 redis.sha1hex: 1 KB | TEXT | local s = redis.sha1hex(text)`;
 
-const CALLS = `
+const REDIS_CALL_ROWS = `
 redis.call: GET | redis.call('SET', 'k', 'v') | redis.call('GET', 'k')
 redis.call: SET | | redis.call('SET', 'k', i)
 redis.call: INCR | redis.call('DEL', 'n') | redis.call('INCR', 'n')
@@ -115,13 +115,14 @@ export interface Operation {
   readonly script: (times: number | string) => string;
 }
 
-export const OPERATIONS: readonly Operation[] = [LUA, LIBRARIES, CALLS].flatMap((rows) =>
-  rows
-    .trim()
-    .split('\n')
-    .map((row) => {
-      const [name = '', before = '', each = ''] = row.split('|').map((part) => part.trim());
-      const setUp = before.replace(/\b[A-Z]{4,}\b(?=$| local)/, (word) => SHARED[word] ?? word);
-      return { name, script: (times) => `${setUp} for i = 1, ${times} do ${each} end return 1` };
-    }),
+export const OPERATIONS: readonly Operation[] = [LANGUAGE_ROWS, LIBRARY_ROWS, REDIS_CALL_ROWS].flatMap(
+  (rows) =>
+    rows
+      .trim()
+      .split('\n')
+      .map((row) => {
+        const [name = '', before = '', each = ''] = row.split('|').map((part) => part.trim());
+        const setUp = before.replace(/\b[A-Z]{4,}\b(?=$| local)/, (word) => SHARED_SETUP_CODE[word] ?? word);
+        return { name, script: (times) => `${setUp} for i = 1, ${times} do ${each} end return 1` };
+      }),
 );

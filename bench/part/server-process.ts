@@ -9,7 +9,7 @@ export interface ServerProcess {
   stop(): void;
 }
 
-async function freePort(): Promise<number> {
+async function findFreePort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const probe = createServer();
     probe.once('error', reject);
@@ -33,7 +33,7 @@ async function isResponding(port: number): Promise<boolean> {
 }
 
 export async function start(command: string, args: (port: number) => string[]): Promise<ServerProcess> {
-  const port = await freePort();
+  const port = await findFreePort();
   const child: ChildProcess = spawn(command, args(port), { stdio: 'ignore' });
   const kill = (): void => {
     process.off('exit', kill);
@@ -89,7 +89,7 @@ export function cpuSecondsOfChildren(): number {
 }
 
 /** Clock ticks of user and system time that a process has used, and its resident memory in MiB. */
-export function usage(pid: number): { readonly cpuSeconds: number; readonly residentMiB: number } {
+export function readProcessUsage(pid: number): { readonly cpuSeconds: number; readonly residentMiB: number } {
   const fields = readStat(pid);
   const ticks = Number(fields[11]) + Number(fields[12]);
   return { cpuSeconds: ticks / 100, residentMiB: (Number(fields[21]) * 4096) / 2 ** 20 };

@@ -59,7 +59,7 @@ export function median(values: readonly number[]): number {
 }
 
 /** Returns the operations per second of a synchronous loop: the median of `runs` after one warm-up. */
-export function rate(operations: number, work: (operations: number) => void, runs = 5): number {
+export function measureRate(operations: number, work: (operations: number) => void, runs = 5): number {
   work(operations);
   return median(
     Array.from({ length: runs }, () => {
@@ -70,8 +70,8 @@ export function rate(operations: number, work: (operations: number) => void, run
   );
 }
 
-/** Like `rate`, for asynchronous work. */
-export async function rateAsync(
+/** Like `measureRate`, for asynchronous work. */
+export async function measureRateAsync(
   operations: number,
   work: (operations: number) => Promise<unknown>,
   runs = 5,

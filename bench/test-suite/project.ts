@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 
 /** Installed in the versions that this repository uses. */
-const OWN_PACKAGES = ['vitest', 'bullmq', 'ioredis', 'rate-limiter-flexible'];
+const PINNED_PACKAGES = ['vitest', 'bullmq', 'ioredis', 'rate-limiter-flexible'];
 const OTHER_PACKAGES = ['jest@30', 'js-redis-server@0.3.0'];
 
 export const TESTS_PER_FILE = 4;
@@ -17,7 +17,7 @@ export interface Runner {
   readonly format: 'cjs' | 'esm';
   readonly extension: string;
   /** The module that exports `test` and `expect`. */
-  readonly api: string;
+  readonly testApiModule: string;
   /** The configurations without tidelock, with its plugin or wrapper, and with only its setup file. */
   readonly configs: { readonly plain: string; readonly register: string; readonly setupFile?: string };
 }
@@ -28,7 +28,7 @@ export const RUNNERS: readonly Runner[] = [
     args: ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=jest-cache'],
     format: 'cjs',
     extension: 'js',
-    api: '@jest/globals',
+    testApiModule: '@jest/globals',
     configs: {
       plain: "module.exports = { roots: ['Jest'] };",
       register: "module.exports = require('tidelock/jest').withTidelock({ roots: ['Jest'] });",
@@ -41,7 +41,7 @@ export const RUNNERS: readonly Runner[] = [
     args: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json'],
     format: 'esm',
     extension: 'mjs',
-    api: 'vitest',
+    testApiModule: 'vitest',
     configs: {
       plain: "export default { test: { dir: 'Vitest' } };",
       register: `import { tidelock } from 'tidelock/vitest';
@@ -56,7 +56,7 @@ export function configFile({ name, extension }: Runner, config: string): string 
 
 /** @param tarball defaults to the package as it is built now */
 export function install(directory: string, tarball = pack(directory)): void {
-  const own = OWN_PACKAGES.map(
+  const own = PINNED_PACKAGES.map(
     (name) => `${name}@${JSON.parse(readFileSync(`node_modules/${name}/package.json`, 'utf8')).version}`,
   );
   writeFileSync(join(directory, 'package.json'), '{ "private": true }');
@@ -72,11 +72,11 @@ function pack(directory: string): string {
 }
 
 export function writeTests(directory: string, runner: Runner, files: number): void {
-  const { name, format, extension, api, configs } = runner;
+  const { name, format, extension, testApiModule, configs } = runner;
   const compile = (file: string): string => {
     const source = readFileSync(new URL(file, import.meta.url), 'utf8')
       .replace("'./shop.ts'", `'./shop.${extension}'`)
-      .replace("'vitest'", `'${api}'`);
+      .replace("'vitest'", `'${testApiModule}'`);
     return transformSync(source, { loader: 'ts', format }).code;
   };
   mkdirSync(join(directory, name));

@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => shop.close());
 
-function completed(worker: Worker, count: number): Promise<Job[]> {
+function waitForCompletedJobs(worker: Worker, count: number): Promise<Job[]> {
   const jobs: Job[] = [];
   return new Promise((resolve) => worker.on('completed', (job) => jobs.push(job) === count && resolve(jobs)));
 }
@@ -32,8 +32,8 @@ test('refuses orders over the rate limit', async () => {
 test('processes orders in the order they were placed', async () => {
   const items = ['tea', 'milk', 'sugar', 'cups', 'spoons'];
   for (const item of items) await shop.order({ user: 'ada', item });
-  const jobs = await completed(
-    shop.work(async ({ data }) => shop.cached(data.item, () => data.item.length)),
+  const jobs = await waitForCompletedJobs(
+    shop.startWorker(async ({ data }) => shop.cached(data.item, () => data.item.length)),
     items.length,
   );
   expect(jobs.map((job) => job.returnvalue)).toEqual([3, 4, 5, 4, 6]);
@@ -42,10 +42,10 @@ test('processes orders in the order they were placed', async () => {
 
 test('retries an order that failed', async () => {
   const order = await shop.order({ user: 'ada', item: 'tea' });
-  const worker = shop.work(async ({ attemptsMade }) => {
+  const worker = shop.startWorker(async ({ attemptsMade }) => {
     if (attemptsMade === 0) throw new Error('the payment timed out');
   });
-  await completed(worker, 1);
+  await waitForCompletedJobs(worker, 1);
   expect(await order.getState()).toBe('completed');
   expect(await shop.orders.getJob(order.id as string)).toMatchObject({ attemptsMade: 2 });
 });

@@ -47,7 +47,7 @@ export class Shop {
     return this.orders.add('order', order, { attempts: 2 });
   }
 
-  work(processor: (job: Job<Order>) => Promise<unknown>): Worker<Order> {
+  startWorker(processor: (job: Job<Order>) => Promise<unknown>): Worker<Order> {
     const worker = new Worker(this.#name, processor, { connection: this.redis });
     this.#workers.push(worker);
     return worker;

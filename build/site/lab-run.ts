@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { joinBlocks } from '../../docs/generator/markdown.ts';
 import { openLibrary } from '../../src/cli/lab/installed-library.ts';
 import { judge } from '../../src/test-tools/lab/check/check-run.ts';
-import { GUTTER, RIGHT, WIDTH } from '../../src/test-tools/lab/picture/layout.ts';
+import { LEFT_GUTTER, RIGHT_PADDING, WIDTH } from '../../src/test-tools/lab/picture/layout.ts';
 import { buildScene } from '../../src/test-tools/lab/picture/scene/scene.ts';
 import { renderSvg } from '../../src/test-tools/lab/picture/svg.ts';
 import { repeat } from '../../src/test-tools/lab/search/search.ts';
@@ -23,7 +23,9 @@ export async function renderLabRun(): Promise<{ readonly page: string; readonly 
   const verdict = judge(history);
   const scene = buildScene(history, verdict);
   const percentAt = (us: number): number =>
-    Math.round((10_000 * (GUTTER + (us / scene.untilUs) * (WIDTH - GUTTER - RIGHT))) / WIDTH) / 100;
+    Math.round(
+      (10_000 * (LEFT_GUTTER + (us / scene.untilUs) * (WIDTH - LEFT_GUTTER - RIGHT_PADDING))) / WIDTH,
+    ) / 100;
   const events = tellStory(history, verdict).map(({ kind, atUs, text }) => ({
     text,
     time: `${(atUs / 1e6).toFixed(3)} s`,

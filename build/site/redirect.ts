@@ -5,13 +5,13 @@
 import { posix } from 'node:path';
 import { readContents } from '../../docs/.vitepress/contents.ts';
 
-const MOVED_PAGE = /^docs\/(?:embedded|locks|script-tools|test-tools)\/([^/]+)\.md$/;
+const MOVED_PAGE_PATTERN = /^docs\/(?:embedded|locks|script-tools|test-tools)\/([^/]+)\.md$/;
 
 /** Returns an HTML page for each old address, by its path on the site. */
 export function renderRedirects(): ReadonlyMap<string, string> {
   const redirects = new Map<string, string>();
   for (const { path } of readContents()) {
-    const [, name] = MOVED_PAGE.exec(path) ?? [];
+    const [, name] = MOVED_PAGE_PATTERN.exec(path) ?? [];
     if (name === undefined) continue;
     redirects.set(`docs/${name}.html`, redirectTo(posix.relative('docs', path).replace(/\.md$/, '.html')));
   }

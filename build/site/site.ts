@@ -8,13 +8,13 @@
 import { join } from 'node:path';
 import { build, createServer } from 'vitepress';
 import { buildPlayground } from '../playground.ts';
-import { ROOT, STAGE, stageFiles, stageSite } from './stage.ts';
+import { ROOT, STAGING_DIRECTORY, stageFiles, stageSite } from './stage.ts';
 
 const DOCS = join(ROOT, 'docs');
 
 async function prepare(): Promise<void> {
   await stageSite();
-  await buildPlayground(join(STAGE, 'public/play'), '../index.html');
+  await buildPlayground(join(STAGING_DIRECTORY, 'public/play'), '../index.html');
 }
 
 /** @throws Error if a page links to a page that doesn't exist */
@@ -27,7 +27,7 @@ async function serveSite(): Promise<void> {
   await prepare();
   const server = await (await createServer(DOCS)).listen();
   server.watcher.add(stageFiles().map((file) => join(ROOT, file)));
-  server.watcher.on('change', (path) => void (path.startsWith(STAGE) || stageFiles()));
+  server.watcher.on('change', (path) => void (path.startsWith(STAGING_DIRECTORY) || stageFiles()));
   server.printUrls();
 }
 

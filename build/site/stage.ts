@@ -11,20 +11,20 @@ import { LAB_RUN_PAGE, renderLabRun, withLinkToLabRun } from './lab-run.ts';
 import { renderRedirects } from './redirect.ts';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-export const STAGE = join(ROOT, 'docs/.vitepress/stage');
+export const STAGING_DIRECTORY = join(ROOT, 'docs/.vitepress/stage');
 
 /** The site contains these, and everything that they link to. */
 const STARTING_POINTS = ['README.md', 'docs/README.md', 'examples'];
 
 export async function stageSite(): Promise<void> {
-  rmSync(STAGE, { recursive: true, force: true });
+  rmSync(STAGING_DIRECTORY, { recursive: true, force: true });
   stageFiles();
-  write('index.md', read('docs/.vitepress/home.md'));
-  write('public/icon.svg', read('src/script-tools/playground/page/icon.svg'));
+  writeIfChanged('index.md', read('docs/.vitepress/home.md'));
+  writeIfChanged('public/icon.svg', read('src/script-tools/playground/page/icon.svg'));
   const { page, picture } = await renderLabRun();
-  write(LAB_RUN_PAGE, page);
-  write('public/lab-run.svg', picture);
-  for (const [path, html] of renderRedirects()) write(`public/${path}`, html);
+  writeIfChanged(LAB_RUN_PAGE, page);
+  writeIfChanged('public/lab-run.svg', picture);
+  for (const [path, html] of renderRedirects()) writeIfChanged(`public/${path}`, html);
 }
 
 /** Stages the files of the repository, and returns their paths. VitePress reports the links to files that don't exist. */
@@ -33,22 +33,22 @@ export function stageFiles(): readonly string[] {
   for (const file of files) {
     if (isPicture(file)) {
       // VitePress bundles the pictures that a page shows, and serves those that it links to from public/.
-      for (const copy of [file, `public/${file}`]) write(copy, readFileSync(join(ROOT, file)));
+      for (const copy of [file, `public/${file}`]) writeIfChanged(copy, readFileSync(join(ROOT, file)));
       continue;
     }
     const markdown = markdownOf(file);
-    write(pageOf(file), withLinkToLabRun(markdown, pageOf(file)));
+    writeIfChanged(pageOf(file), withLinkToLabRun(markdown, pageOf(file)));
     for (const { path } of linksOf(markdown, pageOf(file))) if (existsSync(join(ROOT, path))) files.add(path);
   }
   return [...files];
 }
 
 function markdownOf(file: string): string {
-  if (statSync(join(ROOT, file)).isDirectory()) return directoryPage(file);
-  return file.endsWith('.md') ? read(file) : codePage(file);
+  if (statSync(join(ROOT, file)).isDirectory()) return renderDirectoryPage(file);
+  return file.endsWith('.md') ? read(file) : renderCodePage(file);
 }
 
-function directoryPage(directory: string): string {
+function renderDirectoryPage(directory: string): string {
   const items = readdirSync(join(ROOT, directory)).map((name) => {
     const summary = name.endsWith('.ts') ? summaryOf(read(`${directory}/${name}`)) : '';
     return `- [${name}](${name})${summary && `: ${summary}`}`;
@@ -56,7 +56,7 @@ function directoryPage(directory: string): string {
   return joinBlocks(['---\nsearch: false\n---', `# ${directory}/`, items.join('\n')]);
 }
 
-function codePage(file: string): string {
+function renderCodePage(file: string): string {
   const source = read(file).trimEnd();
   const fence = '`'.repeat(Math.max(2, ...(source.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const language = posix.extname(file).slice(1) || 'text';
@@ -72,8 +72,8 @@ function summaryOf(source: string): string {
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 
 /** Leaves unchanged files alone, so that the development server reloads only the page that was edited. */
-function write(file: string, content: string | Buffer): void {
-  const path = join(STAGE, file);
+function writeIfChanged(file: string, content: string | Buffer): void {
+  const path = join(STAGING_DIRECTORY, file);
   if (existsSync(path) && readFileSync(path).equals(Buffer.from(content))) return;
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content);

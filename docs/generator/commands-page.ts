@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { commandTable } from '../../src/embedded/commands/table.ts';
-import { includesFeature, type Origin } from '../../src/embedded/compat/release.ts';
+import { type IntroducedIn, includesFeature } from '../../src/embedded/compat/release.ts';
 import type { Command } from '../../src/embedded/core/command/command.ts';
 import { type Argument, readSyntax } from '../../src/embedded/core/command/syntax.ts';
 import { DIFFERENCES, GENERAL_DIFFERENCES, INTRODUCTION } from './command-difference.ts';
@@ -60,7 +60,7 @@ const byName = (a: Command, b: Command): number => (a.name < b.name ? -1 : 1);
 const titleOf = (name: string): string => `\`${name.toUpperCase()}\``;
 
 /** Formats the versions that added a command, such as `7.4, Valkey 9.0`. */
-function versionsOf({ since = '', valkeySince = '' }: Origin): string {
+function versionsOf({ since = '', valkeySince = '' }: IntroducedIn): string {
   const short = (version: string): string => version.split('.').slice(0, 2).join('.');
   const ofValkey = valkeySince === '' ? [] : [`Valkey ${short(valkeySince)}`];
   return [...(since === '' ? [] : [short(since)]), ...ofValkey].join(', ');

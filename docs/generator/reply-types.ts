@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { commandTable } from '../../src/embedded/commands/table.ts';
-import { type ReplyForm, readReply } from '../../src/embedded/core/command/reply-form.ts';
+import { parseReplyNotation, type ReplyShape } from '../../src/embedded/core/command/reply-form.ts';
 
 const FILE = fileURLToPath(new URL('../../src/embedded/engine/reply-type.ts', import.meta.url));
 
@@ -42,13 +42,13 @@ function keyOf(name: string): string {
 
 /** All replies of a command together. */
 function typeOf(reply: string): string {
-  const members = new Set(readReply(reply).flatMap(({ form }) => membersOf(form)));
+  const members = new Set(parseReplyNotation(reply).flatMap(({ shape }) => membersOf(shape)));
   if (members.has('string')) for (const each of members) if (each.startsWith("'")) members.delete(each);
   if (members.delete('null')) members.add('null');
   return [...members].join(' | ');
 }
 
-function membersOf(form: ReplyForm): readonly string[] {
+function membersOf(form: ReplyShape): readonly string[] {
   switch (form.kind) {
     case 'integer':
     case 'double':
@@ -59,17 +59,17 @@ function membersOf(form: ReplyForm): readonly string[] {
     case 'map':
       return ['Record<string, string>'];
     case 'status':
-      return form.words.map((word) => `'${word}'`);
+      return form.statuses.map((word) => `'${word}'`);
     case 'choice':
-      return form.forms.flatMap(membersOf);
+      return form.shapes.flatMap(membersOf);
     case 'tuple':
-      return [`[${form.forms.map((each) => membersOf(each).join(' | ')).join(', ')}]`];
+      return [`[${form.shapes.map((each) => membersOf(each).join(' | ')).join(', ')}]`];
     case 'list': {
       const element = membersOf(form.element);
       return [element.length > 1 ? `(${element.join(' | ')})[]` : `${element}[]`];
     }
     case 'optional':
-      return [...membersOf(form.form), 'null'];
+      return [...membersOf(form.shape), 'null'];
     case 'other':
       return [];
   }

@@ -3,7 +3,7 @@
  * indexers briefly open every new file, and libuv leaves the retries to its callers (libuv/libuv#2098).
  */
 
-import { sleepSync, startTimeout } from './event-loop.ts';
+import { realSetTimeout, sleepSync } from './event-loop.ts';
 import { process } from './platform/node.ts';
 
 /** ENOTEMPTY is included because a deleted file can stay in its directory until the last program has closed it. */
@@ -35,6 +35,6 @@ export async function retryWhileBusyAsync<Result>(operation: () => Promise<Resul
     } catch (error) {
       if (!isBusy(error) || delayMs > MAX_DELAY_MS) throw error;
     }
-    await new Promise((resolve) => startTimeout(resolve, delayMs));
+    await new Promise((resolve) => realSetTimeout(resolve, delayMs));
   }
 }

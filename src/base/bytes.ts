@@ -32,11 +32,11 @@ export function bytes(latin1: string): ByteString {
 export const EMPTY: ByteString = bytes('');
 
 /** Above this length, the native search is faster than a loop (measured: equal at 12–16 characters). */
-const LOOP_LIMIT = 16;
+const MAX_ASCII_LOOP_LENGTH = 16;
 
 /** Whether every character is ASCII, in which case the string is its own UTF-8 encoding. */
 export function isAscii(value: string): boolean {
-  if (value.length > LOOP_LIMIT) return Buffer.byteLength(value) === value.length;
+  if (value.length > MAX_ASCII_LOOP_LENGTH) return Buffer.byteLength(value) === value.length;
   let bits = 0;
   for (let i = value.length - 1; i >= 0; i--) bits |= value.charCodeAt(i);
   return bits <= 0x7f;

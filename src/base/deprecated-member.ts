@@ -6,17 +6,17 @@
 // biome-ignore lint/suspicious/noExplicitAny: released programs use its members, whose classes must not be published
 type Internal = any;
 
-export interface FormerCore {
+export interface DeprecatedCoreMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
   readonly core: Internal;
 }
 
-export interface FormerLocal {
+export interface DeprecatedLocalMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
   readonly local: Internal;
 }
 
-export interface FormerMonitor {
+export interface DeprecatedMonitorMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
   readonly monitor: Internal;
 }

@@ -69,7 +69,7 @@ export function unknownSubcommand(container: string, given: ByteString): ErrorRe
 }
 
 /** The error for a subcommand that was called with the wrong arguments. */
-export function tooManyArguments(container: string, given: ByteString): ErrorReply {
+export function subcommandSyntaxError(container: string, given: ByteString): ErrorReply {
   return new ErrorReply(
     `ERR unknown subcommand or wrong number of arguments for '${oneLine(untilNul(given).slice(0, MAX_QUOTED_LENGTH))}'. Try ${container.toUpperCase()} HELP.`,
   );

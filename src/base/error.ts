@@ -26,7 +26,7 @@ type ErrorClass = abstract new (...args: never[]) => Error;
  * Makes `instanceof` match errors created by other copies of this class. Call it from the class's static block.
  * Subclasses keep the default `instanceof` behaviour.
  */
-export function recogniseCopies(errorClass: ErrorClass, name: string): void {
+export function enableCrossCopyInstanceof(errorClass: ErrorClass, name: string): void {
   const mark = Symbol.for(`tidelock.${name}`);
   Object.defineProperty(errorClass.prototype, mark, { value: true });
   Object.defineProperty(errorClass, Symbol.hasInstance, {

@@ -9,7 +9,7 @@ import { vm } from './platform/node.ts';
 export const IS_MAIN_REALM = new vm.Script('Object').runInThisContext() === Object;
 
 /** Evaluates an expression in the realm of this module; `filename` is for stack traces. */
-export function evaluateHere(expression: string, filename: string): unknown {
+export function evaluateInThisRealm(expression: string, filename: string): unknown {
   if (IS_MAIN_REALM) return new vm.Script(expression, { filename }).runInThisContext();
   // Indirect `eval` (called through another name) sees only global variables.
   // biome-ignore lint/security/noGlobalEval: modules of a simulated process and compiled Lua are code by nature

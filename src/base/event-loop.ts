@@ -18,21 +18,21 @@ function unfaked<Value extends object>(value: Value, name: string): Value {
 const RealDate = unfaked(Date, 'Date');
 
 /** The real `setTimeout`, unaffected by fake timers. */
-export const startTimeout = unfaked(timers.setTimeout, 'setTimeout');
+export const realSetTimeout = unfaked(timers.setTimeout, 'setTimeout');
 /** The real `clearTimeout`, unaffected by fake timers. */
-export const stopTimeout = unfaked(timers.clearTimeout, 'clearTimeout');
+export const realClearTimeout = unfaked(timers.clearTimeout, 'clearTimeout');
 /** The real `setImmediate`: runs a callback in a later turn of the event loop. */
-export const nextTurn = unfaked(timers.setImmediate, 'setImmediate');
+export const realSetImmediate = unfaked(timers.setImmediate, 'setImmediate');
 /** The real `process.nextTick`: runs a callback after the current code, before the event loop continues. */
 export const nextTick = unfaked(process.nextTick, 'nextTick');
 /** The real `queueMicrotask`, unaffected by fake timers. */
-export const microtask = unfaked(queueMicrotask, 'queueMicrotask');
+export const realQueueMicrotask = unfaked(queueMicrotask, 'queueMicrotask');
 /**
  * The clock of an application run by `tidelock debug`, which stops while a script is paused in the debugger.
  * cli/debug/application/pausable-clock.ts installs it before any module loads. It is passed here as a property of
  * `setTimeout`, because all VM contexts in a process share that function.
  */
-export interface SteadyClock {
+export interface PausableClock {
   dateNow(): number;
   /** Makes the `Date` of another VM context use this clock too. */
   enter(context: typeof globalThis): void;
@@ -40,7 +40,7 @@ export interface SteadyClock {
   skip(ms: number): void;
 }
 
-const { steadyClock } = startTimeout as { readonly steadyClock?: SteadyClock };
+const { steadyClock } = realSetTimeout as { readonly steadyClock?: PausableClock };
 steadyClock?.enter(globalThis);
 
 /** The real `Date.now`, unaffected by fake timers. */
@@ -62,7 +62,7 @@ export function sleepSync(ms: number): void {
 }
 
 /** The real `setInterval`, unaffected by fake timers. */
-export const startInterval = unfaked(timers.setInterval, 'setInterval');
+export const realSetInterval = unfaked(timers.setInterval, 'setInterval');
 /** The longest interval that Node accepts. */
 const MAX_INTERVAL_MS = 2 ** 31 - 1;
 
@@ -75,14 +75,14 @@ export class KeepAlive {
     if (isOn === this.#isOn) return;
     this.#isOn = isOn;
     if (!isOn) this.#interval?.unref();
-    else if (this.#interval === undefined) this.#interval = startInterval(() => {}, MAX_INTERVAL_MS);
+    else if (this.#interval === undefined) this.#interval = realSetInterval(() => {}, MAX_INTERVAL_MS);
     else this.#interval.ref();
   }
 
   /** Disables the keep-alive and releases its timer. */
   end(): void {
     this.#isOn = false;
-    stopTimeout(this.#interval);
+    realClearTimeout(this.#interval);
     this.#interval = undefined;
   }
 }

@@ -3,15 +3,15 @@
 /** The number of hexadecimal digits of the source's hash that identify a version. */
 export const VERSION_DIGITS = 12;
 
-const SUFFIX = /__[0-9a-f]{12}$/;
+const VERSION_SUFFIX_PATTERN = /__[0-9a-f]{12}$/;
 
-export function versioned(name: string, hash: string): string {
+export function addVersionSuffix(name: string, hash: string): string {
   return `${name}__${hash}`;
 }
 
 /** Returns a name without its version suffix, or undefined if it has none. */
-export function unversioned(name: string): string | undefined {
-  return SUFFIX.test(name) ? name.replace(SUFFIX, '') : undefined;
+export function stripVersionSuffix(name: string): string | undefined {
+  return VERSION_SUFFIX_PATTERN.test(name) ? name.replace(VERSION_SUFFIX_PATTERN, '') : undefined;
 }
 
 /** Restores the names in a library that was sent to a server, so that its text matches the user's file again. */

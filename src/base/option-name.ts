@@ -6,13 +6,13 @@
 /** Describes the class or function whose options are being checked. */
 export interface OptionOwner {
   /** The name of the class or function in error messages, such as `Engine` or `engine.listen`. */
-  readonly what: string;
+  readonly ownerName: string;
   /** Maps option names from other libraries to our name, or to a sentence that says what to do instead. */
   readonly aliases?: Readonly<Record<string, string>>;
 }
 
 /** Longer names get no suggestion: no option is that long, and the comparison takes quadratic time. */
-const MAX_COMPARED = 64;
+const MAX_COMPARED_LENGTH = 64;
 /** Two names are similar if at most this fraction of their letters differs. */
 const MAX_DISTANCE_RATIO = 1 / 3;
 
@@ -23,14 +23,14 @@ const MAX_DISTANCE_RATIO = 1 / 3;
 export function checkOptions(
   options: unknown,
   knownNames: readonly string[],
-  { what, aliases = {} }: OptionOwner,
+  { ownerName, aliases = {} }: OptionOwner,
 ): void {
   if (options === undefined) return;
   if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw new TypeError(`${what} takes an object of options, not ${kindOf(options)}`);
+    throw new TypeError(`${ownerName} takes an object of options, not ${describeType(options)}`);
   for (const name of Object.keys(options))
     if (!knownNames.includes(name) && (options as Readonly<Record<string, unknown>>)[name] !== undefined)
-      throw new TypeError(`${what} has no option '${name}': ${suggestFor(name, knownNames, aliases)}`);
+      throw new TypeError(`${ownerName} has no option '${name}': ${suggestFor(name, knownNames, aliases)}`);
 }
 
 /** Lists all option names of a type. It takes a record so that the compiler reports a missing name. */
@@ -40,7 +40,7 @@ export function optionNames<Options extends object>(
   return Object.keys(names);
 }
 
-function kindOf(value: unknown): string {
+function describeType(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'an array';
   return typeof value === 'number' ? String(value) : `a ${typeof value}`;
@@ -63,11 +63,11 @@ function suggestFor(
 /** Returns the known name that is most similar to a misspelt one, or undefined if none is similar. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const given = normalizeName(name);
-  if (given === '' || given.length > MAX_COMPARED) return undefined;
+  if (given === '' || given.length > MAX_COMPARED_LENGTH) return undefined;
   let nearest: string | undefined;
   let min = Number.POSITIVE_INFINITY;
   for (const each of known) {
-    const distance = distanceOf(given, normalizeName(each));
+    const distance = relativeEditDistance(given, normalizeName(each));
     if (distance >= min) continue;
     min = distance;
     nearest = each;
@@ -84,7 +84,7 @@ function normalizeName(name: string): string {
  * Returns the fraction of the longer name that differs from the shorter one, or Infinity for unrelated names. Two names
  * also count as related if one is a prefix of the other, such as `ttl` and `ttlMs`.
  */
-function distanceOf(given: string, known: string): number {
+function relativeEditDistance(given: string, known: string): number {
   const short = given.length < known.length ? given : known;
   const long = given.length < known.length ? known : given;
   if (short.length >= 3 && long.startsWith(short)) return (long.length - short.length) / long.length;

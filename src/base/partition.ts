@@ -2,22 +2,22 @@
  * Network partitions simulated by tests. Servers in the same process are identified by address, such as
  * `127.0.0.1:7000`.
  */
-export class CutLinks {
-  readonly #pairs = new Set<string>();
+export class NetworkPartitions {
+  readonly #cutLinks = new Set<string>();
 
   cut(a: string, b: string): void {
-    this.#pairs.add(pairOf(a, b));
+    this.#cutLinks.add(linkKeyOf(a, b));
   }
 
   heal(): void {
-    this.#pairs.clear();
+    this.#cutLinks.clear();
   }
 
   isCut(a: string, b: string): boolean {
-    return this.#pairs.size > 0 && this.#pairs.has(pairOf(a, b));
+    return this.#cutLinks.size > 0 && this.#cutLinks.has(linkKeyOf(a, b));
   }
 }
 
-function pairOf(a: string, b: string): string {
+function linkKeyOf(a: string, b: string): string {
   return a < b ? `${a} ${b}` : `${b} ${a}`;
 }

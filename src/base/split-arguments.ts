@@ -5,10 +5,16 @@
  */
 import { type ByteString, bytes } from './bytes.ts';
 
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
+const CHARACTER_BY_ESCAPE: Readonly<Record<string, string>> = {
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  b: '\b',
+  a: '\x07',
+};
 
-const ESCAPED: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(Object.entries(ESCAPES).map(([letter, char]) => [char, `\\${letter}`])),
+const ESCAPE_BY_CHARACTER: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(CHARACTER_BY_ESCAPE).map(([letter, char]) => [char, `\\${letter}`])),
   '"': '\\"',
   '\\': '\\\\',
 };
@@ -17,7 +23,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
 export function quoteArgument(word: ByteString): string {
   const body = word.replace(
     /[\x00-\x1f"\\\x7f-\xff]/g,
-    (char) => ESCAPED[char] ?? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    (char) => ESCAPE_BY_CHARACTER[char] ?? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
   return `"${body}"`;
 }
@@ -25,7 +31,7 @@ export function quoteArgument(word: ByteString): string {
 /** Options for splitting a line. */
 export interface SplitOptions {
   /** Allows a word to continue after its closing quote, like `'a'b` in a shell. */
-  readonly goesOn?: boolean;
+  readonly continuesAfterQuote?: boolean;
 }
 
 /** Splits a line into arguments. Returns undefined if a quote is not closed, or is not followed by a space. */
@@ -42,13 +48,13 @@ export function splitArguments(line: string, rules: SplitOptions = {}): ByteStri
 }
 
 /** A parsed fragment and the position after it. */
-interface Piece {
+interface ParsedFragment {
   readonly text: string;
   readonly end: number;
 }
 
-/** Reads one word. A quote may open mid-word, and the closing quote ends the word unless `goesOn` is set. */
-function readArgument(line: string, start: number, rules: SplitOptions): Piece | undefined {
+/** Reads one word. A quote may open mid-word, and the closing quote ends the word unless `continuesAfterQuote` is set. */
+function readArgument(line: string, start: number, rules: SplitOptions): ParsedFragment | undefined {
   let at = start;
   while (at < line.length && !endsBareArgument(line.charAt(at))) at++;
   const bare = line.slice(start, at);
@@ -59,11 +65,11 @@ function readArgument(line: string, start: number, rules: SplitOptions): Piece |
   const isWhole = quoted.end >= line.length || isSpace(line.charAt(quoted.end));
   const rest = isWhole
     ? { text: '', end: quoted.end }
-    : rules.goesOn && readArgument(line, quoted.end, rules);
+    : rules.continuesAfterQuote && readArgument(line, quoted.end, rules);
   return rest ? { text: bare + quoted.text + rest.text, end: rest.end } : undefined;
 }
 
-function readDoubleQuoted(line: string, start: number): Piece | undefined {
+function readDoubleQuoted(line: string, start: number): ParsedFragment | undefined {
   let text = '';
   let at = start;
   while (at < line.length) {
@@ -77,14 +83,14 @@ function readDoubleQuoted(line: string, start: number): Piece | undefined {
   return undefined;
 }
 
-function readEscape(line: string, at: number): Piece {
+function readEscape(line: string, at: number): ParsedFragment {
   const hex = /^x([0-9a-fA-F]{2})/.exec(line.slice(at, at + 3))?.[1];
   if (hex !== undefined) return { text: String.fromCharCode(Number.parseInt(hex, 16)), end: at + 3 };
   const char = line.charAt(at);
-  return { text: ESCAPES[char] ?? char, end: at + 1 };
+  return { text: CHARACTER_BY_ESCAPE[char] ?? char, end: at + 1 };
 }
 
-function readSingleQuoted(line: string, start: number): Piece | undefined {
+function readSingleQuoted(line: string, start: number): ParsedFragment | undefined {
   let text = '';
   for (let at = start; at < line.length; at++) {
     if (line.charAt(at) === "'") return { text, end: at + 1 };

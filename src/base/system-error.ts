@@ -1,6 +1,6 @@
 /** Short descriptions of operating system errors, for messages that show no error code or stack trace. */
 
-const REASONS: Readonly<Record<string, string>> = {
+const DESCRIPTION_BY_CODE: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
   EACCES: 'permission denied',
   EEXIST: 'a file with that name already exists',
@@ -16,8 +16,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Describes an error in a few words. Falls back to its own message if its code isn't listed above. */
-export function reasonOf(error: unknown): string {
+export function describeSystemError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code } = error as NodeJS.ErrnoException;
-  return REASONS[code ?? ''] ?? error.message;
+  return DESCRIPTION_BY_CODE[code ?? ''] ?? error.message;
 }

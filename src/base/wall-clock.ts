@@ -3,12 +3,12 @@
  * and follows changes to the system time. The steady (monotonic) clock, which stops while the machine is suspended,
  * only provides the fraction of a millisecond.
  */
-const LAST_PART = 0.999;
+const MAX_FRACTION_MS = 0.999;
 /**
  * Minimum length of a wall clock millisecond as measured by the steady clock, which may run at a slightly different
  * rate.
  */
-const MIN_MS = 0.95;
+const MIN_TICK_MS = 0.95;
 
 export class WallClock {
   readonly #wallMs: () => number;
@@ -19,7 +19,7 @@ export class WallClock {
    * The last wall clock reading. `#readAtMs` is when it was read, and `#sameUntilMs` is the earliest that the wall
    * clock can tick again, both measured on the steady clock.
    */
-  #ms = 0;
+  #lastWallMs = 0;
   #readAtMs = Number.NEGATIVE_INFINITY;
   #sameUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -32,8 +32,8 @@ export class WallClock {
   nowMicros(): number {
     const steady = this.#steadyMs();
     if (steady >= this.#sameUntilMs) this.#readWallClock(steady);
-    const ms = this.#ms;
-    const part = Math.min(Math.max(steady + this.#offsetMs - ms, 0), LAST_PART);
+    const ms = this.#lastWallMs;
+    const part = Math.min(Math.max(steady + this.#offsetMs - ms, 0), MAX_FRACTION_MS);
     this.#offsetMs = ms + part - steady;
     return ms * 1000 + Math.floor(part * 1000);
   }
@@ -45,8 +45,8 @@ export class WallClock {
    */
   #readWallClock(steady: number): void {
     const ms = this.#wallMs();
-    if (ms !== this.#ms) this.#sameUntilMs = this.#readAtMs + MIN_MS;
-    this.#ms = ms;
+    if (ms !== this.#lastWallMs) this.#sameUntilMs = this.#readAtMs + MIN_TICK_MS;
+    this.#lastWallMs = ms;
     this.#readAtMs = steady;
   }
 }

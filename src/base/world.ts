@@ -3,7 +3,7 @@
  * simulations can control them. test/tidy.test.ts forbids Date.now, Math.random and setTimeout elsewhere.
  */
 
-import { dateNow, hrtime, nextTurn, startTimeout, stopTimeout } from './event-loop.ts';
+import { dateNow, hrtime, realClearTimeout, realSetImmediate, realSetTimeout } from './event-loop.ts';
 import { crypto } from './platform/node.ts';
 import { WallClock } from './wall-clock.ts';
 
@@ -61,7 +61,7 @@ class RealTimer implements Timer {
   }
 
   cancel(): void {
-    stopTimeout(this.#handle);
+    realClearTimeout(this.#handle);
   }
 }
 
@@ -91,13 +91,13 @@ export class RealWorld implements World {
   }
 
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
-    const handle = startTimeout(callback, Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS));
+    const handle = realSetTimeout(callback, Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS));
     if (options?.keepsAlive !== true) handle.unref();
     return new RealTimer(handle);
   }
 
   defer(callback: () => void): void {
-    nextTurn(callback);
+    realSetImmediate(callback);
   }
 }
 
@@ -137,14 +137,14 @@ export interface ManualWorldOptions {
 export class ManualWorld implements World {
   #nowMs: number;
   readonly #startMs: number;
-  #seed: number;
-  #order = 0;
+  #randomState: number;
+  #timerSequence = 0;
   #timers: PendingTimer[] = [];
 
   constructor(options: ManualWorldOptions = {}) {
     this.#startMs = options.startMs ?? 1_700_000_000_000;
     this.#nowMs = this.#startMs;
-    this.#seed = options.seed ?? 1;
+    this.#randomState = options.seed ?? 1;
   }
 
   nowMs(): number {
@@ -161,8 +161,8 @@ export class ManualWorld implements World {
 
   /** The generator is Mulberry32: 32 bits of state, enough for tests and simulations. */
   random(): number {
-    this.#seed = (this.#seed + 0x6d2b79f5) | 0;
-    let t = Math.imul(this.#seed ^ (this.#seed >>> 15), 1 | this.#seed);
+    this.#randomState = (this.#randomState + 0x6d2b79f5) | 0;
+    let t = Math.imul(this.#randomState ^ (this.#randomState >>> 15), 1 | this.#randomState);
     t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
     return ((t ^ (t >>> 14)) >>> 0) / 4294967296;
   }
@@ -172,14 +172,18 @@ export class ManualWorld implements World {
   }
 
   setTimer(callback: () => void, delayMs: number): Timer {
-    const timer: PendingTimer = { atMs: this.#nowMs + Math.max(delayMs, 0), order: this.#order++, callback };
+    const timer: PendingTimer = {
+      atMs: this.#nowMs + Math.max(delayMs, 0),
+      order: this.#timerSequence++,
+      callback,
+    };
     this.#timers.push(timer);
     return { cancel: () => void (this.#timers = this.#timers.filter((t) => t !== timer)) };
   }
 
   /** Uses the real event loop, so that other code can run. The clock doesn't move. */
   defer(callback: () => void): void {
-    nextTurn(callback);
+    realSetImmediate(callback);
   }
 
   /** Moves all clocks forward by `ms`, firing the timers that become due in chronological order. */

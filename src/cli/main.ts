@@ -6,14 +6,14 @@ import { runWatchdog } from './lock/job/watchdog-process.ts';
 import { createProgram } from './program.ts';
 import { fail, handleClosedOutput } from './terminal/output.ts';
 
-const called = process.argv[2] ?? '';
-const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(called);
+const subcommandName = process.argv[2] ?? '';
+const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(subcommandName);
 if (isServer) retainPackageFiles();
 handleClosedOutput({ isServer });
 // `tidelock lock` starts its watchdog and its launcher as copies of this program.
-if (called === 'lock-watchdog' && process.send !== undefined) runWatchdog();
-else if (called === 'lock-launcher' && process.platform === 'win32')
+if (subcommandName === 'lock-watchdog' && process.send !== undefined) runWatchdog();
+else if (subcommandName === 'lock-launcher' && process.platform === 'win32')
   runLauncher(process.argv.slice(3)).catch(fail);
 // VS Code starts programs with `node -e 'require(…)'`, for which commander would otherwise guess a different argv
 // layout.
-else createProgram(called).parseAsync(process.argv, { from: 'node' }).catch(fail);
+else createProgram(subcommandName).parseAsync(process.argv, { from: 'node' }).catch(fail);

@@ -1,65 +1,65 @@
 /** Builds the commander program for `tidelock`. Each subcommand is defined in its own directory. */
 import { Command } from 'commander';
 import { VERSION } from '../base/package-version.ts';
-import { addBundle } from './bundle/command.ts';
-import { addCluster } from './cluster/command.ts';
-import { addCoverage } from './coverage/command.ts';
-import { addDebug } from './debug/command.ts';
-import { addDefinitions } from './definitions/command.ts';
-import { addCheck, addDump } from './dump/command.ts';
-import { addEval } from './eval/command.ts';
-import { addExec } from './exec/command.ts';
-import { addFuzz } from './fuzz/command.ts';
-import { addLab } from './lab/command.ts';
-import { addLint } from './lint/command.ts';
-import { addLock, addLocks } from './lock/command.ts';
-import { addLsp } from './lsp/command.ts';
-import { addPlay } from './play/command.ts';
-import { addPortable } from './portable/command.ts';
-import { addProfile } from './profile/command.ts';
-import { addRace } from './race/command.ts';
-import { addSentinel } from './sentinel/command.ts';
-import { addServe } from './serve/command.ts';
+import { addBundleCommand } from './bundle/command.ts';
+import { addClusterCommand } from './cluster/command.ts';
+import { addCoverageCommand } from './coverage/command.ts';
+import { addDebugCommand } from './debug/command.ts';
+import { addDefinitionsCommand } from './definitions/command.ts';
+import { addCheckCommand, addDumpCommand } from './dump/command.ts';
+import { addEvalCommand } from './eval/command.ts';
+import { addExecCommand } from './exec/command.ts';
+import { addFuzzCommand } from './fuzz/command.ts';
+import { addLabCommand } from './lab/command.ts';
+import { addLintCommand } from './lint/command.ts';
+import { addLockCommand, addLocksCommand } from './lock/command.ts';
+import { addLspCommand } from './lsp/command.ts';
+import { addPlayCommand } from './play/command.ts';
+import { addPortableCommand } from './portable/command.ts';
+import { addProfileCommand } from './profile/command.ts';
+import { addRaceCommand } from './race/command.ts';
+import { addSentinelCommand } from './sentinel/command.ts';
+import { addServeCommand } from './serve/command.ts';
 import { hideSecrets } from './terminal/output.ts';
 
 type Subcommands = Readonly<Record<string, (program: Command) => void>>;
 
 /** The subcommands by help heading. The arrow functions let the build load each module on first use. */
-const GROUPS: Readonly<Record<string, Subcommands>> = {
+const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
   'Run Redis:': {
-    exec: (program) => addExec(program),
-    serve: (program) => addServe(program),
-    cluster: (program) => addCluster(program),
-    sentinel: (program) => addSentinel(program),
+    exec: (program) => addExecCommand(program),
+    serve: (program) => addServeCommand(program),
+    cluster: (program) => addClusterCommand(program),
+    sentinel: (program) => addSentinelCommand(program),
   },
   'Use distributed locks:': {
-    lock: (program) => addLock(program),
-    locks: (program) => addLocks(program),
+    lock: (program) => addLockCommand(program),
+    locks: (program) => addLocksCommand(program),
   },
   'Find concurrency bugs:': {
-    race: (program) => addRace(program),
-    lab: (program) => addLab(program),
+    race: (program) => addRaceCommand(program),
+    lab: (program) => addLabCommand(program),
   },
   'Write and debug Lua scripts:': {
-    eval: (program) => addEval(program),
-    debug: (program) => addDebug(program),
-    play: (program) => addPlay(program),
-    bundle: (program) => addBundle(program),
+    eval: (program) => addEvalCommand(program),
+    debug: (program) => addDebugCommand(program),
+    play: (program) => addPlayCommand(program),
+    bundle: (program) => addBundleCommand(program),
   },
   'Check Lua scripts:': {
-    lint: (program) => addLint(program),
-    fuzz: (program) => addFuzz(program),
-    coverage: (program) => addCoverage(program),
-    portable: (program) => addPortable(program),
-    profile: (program) => addProfile(program),
+    lint: (program) => addLintCommand(program),
+    fuzz: (program) => addFuzzCommand(program),
+    coverage: (program) => addCoverageCommand(program),
+    portable: (program) => addPortableCommand(program),
+    profile: (program) => addProfileCommand(program),
   },
   'Set up your editor:': {
-    lsp: (program) => addLsp(program),
-    definitions: (program) => addDefinitions(program),
+    lsp: (program) => addLspCommand(program),
+    definitions: (program) => addDefinitionsCommand(program),
   },
   'Inspect data files:': {
-    dump: (program) => addDump(program),
-    check: (program) => addCheck(program),
+    dump: (program) => addDumpCommand(program),
+    check: (program) => addCheckCommand(program),
   },
 };
 
@@ -87,8 +87,8 @@ Examples:
   npx tidelock serve --port 7000
   npx tidelock lint`,
     );
-  const isKnown = Object.values(GROUPS).some((group) => Object.hasOwn(group, called));
-  for (const [heading, group] of Object.entries(GROUPS)) {
+  const isKnown = Object.values(SUBCOMMANDS_BY_HEADING).some((group) => Object.hasOwn(group, called));
+  for (const [heading, group] of Object.entries(SUBCOMMANDS_BY_HEADING)) {
     program.commandsGroup(heading);
     for (const [name, add] of Object.entries(group)) if (name === called || !isKnown) add(program);
   }

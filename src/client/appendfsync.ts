@@ -6,7 +6,7 @@ import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
 
 /** The settings under which every write is synced before its reply. */
-const SYNCED: Readonly<Record<string, string>> = {
+const FSYNC_ALWAYS_CONFIG: Readonly<Record<string, string>> = {
   appendonly: 'yes',
   appendfsync: 'always',
   'no-appendfsync-on-rewrite': 'no',
@@ -14,20 +14,22 @@ const SYNCED: Readonly<Record<string, string>> = {
 
 /** The Instance methods that query the server directly instead of through a script. */
 export function serverQueriesOf(send: Send): Required<Pick<Instance, 'syncedRun' | 'info'>> {
-  return { syncedRun: () => syncedRunOf(send), info: async () => String(await send(['INFO'])) };
+  return { syncedRun: () => fetchRunIdIfFsyncAlways(send), info: async () => String(await send(['INFO'])) };
 }
 
 /**
  * Returns the server's run ID if it syncs every write. Returns undefined if it doesn't, or if its settings can't be
  * read, for example because an ACL forbids CONFIG GET.
  */
-export async function syncedRunOf(send: Send): Promise<string | undefined> {
+export async function fetchRunIdIfFsyncAlways(send: Send): Promise<string | undefined> {
   try {
     // Both commands use one connection, so both replies come from the same process. If the server restarted in between,
     // check.lua notices that the run ID is out of date.
     const [info, answer] = await Promise.all([send(['INFO', 'server']), send(['CONFIG', 'GET', '*append*'])]);
     const settings = parseConfigReply(answer);
-    const isSynced = Object.entries(SYNCED).every(([name, value]) => settings.get(name) === value);
+    const isSynced = Object.entries(FSYNC_ALWAYS_CONFIG).every(
+      ([name, value]) => settings.get(name) === value,
+    );
     return isSynced ? /^run_id:([0-9a-f]+)/m.exec(String(info))?.[1] : undefined;
   } catch {
     return undefined;

@@ -39,8 +39,8 @@ class WeakListeners {
 class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
   error: Error | undefined;
-  readonly reconnects = new WeakListeners();
-  readonly ends = new WeakListeners();
+  readonly reconnectListeners = new WeakListeners();
+  readonly endListeners = new WeakListeners();
   readonly lastSeen: NonNullable<Instance['lastSeen']> = new Map();
   /** When the locks last made the client reconnect because it was on a replica. */
   leftReplicaAtMs = Number.NEGATIVE_INFINITY;
@@ -49,17 +49,17 @@ class ConnectionWatch {
   constructor(client: Emitter) {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
-      this.error = isError(error) ? withMessage(error) : new Error(String(error));
+      this.error = isError(error) ? ensureErrorMessage(error) : new Error(String(error));
     });
     // ioredis only logs an error if the client has no listener of its own, but its socket still has it.
     client.on('close', () => {
       const { errored } = (client as { readonly stream?: { readonly errored?: unknown } }).stream ?? {};
-      if (isError(errored)) this.error = withMessage(errored);
+      if (isError(errored)) this.error = ensureErrorMessage(errored);
     });
     client.on('ready', () => {
       this.error = undefined;
     });
-    client.on('end', () => this.ends.callAll());
+    client.on('end', () => this.endListeners.callAll());
     for (const event of DISCONNECT_EVENTS)
       client.on(event, () => {
         this.#isLost = true;
@@ -70,7 +70,7 @@ class ConnectionWatch {
   #onConnected(): void {
     if (!this.#isLost) return;
     this.#isLost = false;
-    this.reconnects.callAll();
+    this.reconnectListeners.callAll();
   }
 }
 
@@ -84,7 +84,7 @@ export function watchOf(client: Emitter): ConnectionWatch {
 }
 
 /** When Node fails to connect to every address of a host, the AggregateError has no message, so use its first error. */
-function withMessage(error: Error): Error {
+function ensureErrorMessage(error: Error): Error {
   const { errors = [] } = error as Partial<AggregateError>;
   const first: unknown = errors[0];
   return error.message === '' && isError(first) ? first : error;

@@ -8,41 +8,41 @@
 export type Send = (command: readonly string[]) => Promise<unknown>;
 
 /** A second connection to a client's server, which never reconnects. */
-export interface TrialConnection {
+export interface ProbeConnection {
   readonly send: Send;
   isOpen(): boolean;
 }
 
-/** Opens a TrialConnection, and closes it when the signal aborts. */
-export type OpenTrial = (signal: AbortSignal) => Promise<TrialConnection>;
+/** Opens a ProbeConnection, and closes it when the signal aborts. */
+export type OpenProbeConnection = (signal: AbortSignal) => Promise<ProbeConnection>;
 
-const TRIAL_TIMEOUT_MS = 10_000;
-const TRIAL_COMMANDS = [['INFO', 'server'], ['CONFIG', 'GET', 'appendfsync'], ['PING']];
+const PROBE_TIMEOUT_MS = 10_000;
+const PROBE_COMMANDS = [['INFO', 'server'], ['CONFIG', 'GET', 'appendfsync'], ['PING']];
 
 /** The trials that are running or have succeeded, by client. */
-const trials = new WeakMap<object, Promise<void>>();
+const probesByClient = new WeakMap<object, Promise<void>>();
 
 /** Returns a function like `send` that rejects, without sending anything, if the server would close the connection. */
-export function guardDirectCommands(client: object, send: Send, open: OpenTrial): Send {
+export function guardDirectCommands(client: object, send: Send, open: OpenProbeConnection): Send {
   return async (command) => {
-    const trial = trials.get(client) ?? tryCommands(open);
-    trials.set(client, trial);
+    const trial = probesByClient.get(client) ?? probeCommands(open);
+    probesByClient.set(client, trial);
     await trial.catch((error: unknown) => {
-      trials.delete(client);
+      probesByClient.delete(client);
       throw error;
     });
     return send(command);
   };
 }
 
-async function tryCommands(open: OpenTrial): Promise<void> {
+async function probeCommands(open: OpenProbeConnection): Promise<void> {
   const closing = new AbortController();
-  const timeout = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
+  const timeout = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   timeout.addEventListener('abort', () => closing.abort());
   try {
     const connection = await connect(open, closing.signal);
     // An error reply, as from an ACL, does no harm.
-    await Promise.allSettled(TRIAL_COMMANDS.map((command) => connection?.send(command)));
+    await Promise.allSettled(PROBE_COMMANDS.map((command) => connection?.send(command)));
     timeout.throwIfAborted();
     if (connection?.isOpen() === false)
       throw new Error(
@@ -54,7 +54,7 @@ async function tryCommands(open: OpenTrial): Promise<void> {
 }
 
 /** Resolves to undefined if the server doesn't accept a second connection, so that the commands can't be tried first. */
-async function connect(open: OpenTrial, signal: AbortSignal): Promise<TrialConnection | undefined> {
+async function connect(open: OpenProbeConnection, signal: AbortSignal): Promise<ProbeConnection | undefined> {
   try {
     const connection = await open(signal);
     await connection.send(['PING']);

@@ -31,15 +31,18 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
   const core = engine.core as Core;
   return {
     name,
-    evaluate: (script, keys, args) => evaluateIn(engine, script, keys, args),
+    evaluate: (script, keys, args) => evaluateInEngine(engine, script, keys, args),
     subscribe: (channel, onMessage) => Promise.resolve(subscribe(core, channel, onMessage)),
-    evaluateOnDisk: createEvaluateOnDisk({ lend: (use) => withSession(core, use), onLost: () => {} }),
+    evaluateOnDisk: createEvaluateOnDisk({
+      withConnection: (use) => withSession(core, use),
+      onLost: () => {},
+    }),
     ...serverQueriesOf(async (words) => engine.call?.(...words)),
   };
 }
 
 /** Runs a script by its SHA1, and falls back to its source if the engine hasn't cached it. */
-export function evaluateIn(
+export function evaluateInEngine(
   engine: EmbeddedEngine,
   { sha1, source }: Script,
   keys: readonly Word[],

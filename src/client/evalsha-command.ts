@@ -37,17 +37,17 @@ export function commandClassOf(client: object): CommandClass | undefined {
 export type EvalshaFactory = (sha1: string, keys: readonly string[], args: readonly string[]) => object;
 
 const NAME = 'evalsha';
-const HEAD = separatorOf(NAME.length) + NAME;
+const ENCODED_COMMAND_NAME = separatorOf(NAME.length) + NAME;
 const OPTIONS = { replyEncoding: 'utf8' } as const;
 const NO_ARGUMENTS: readonly string[] = [];
 
 /** A request together with its RESP encoding, kept for reuse. */
-interface Encoded {
+interface EncodedRequest {
   readonly sha1: string;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  readonly words: readonly string[];
-  readonly text: string;
+  readonly commandArgs: readonly string[];
+  readonly resp: string;
 }
 
 const factories = new WeakMap<CommandClass, EvalshaFactory>();
@@ -78,26 +78,26 @@ function createCachingFactory(Command: CommandClass): EvalshaFactory {
     /** The encoded request. It uses `declare`, because V8 would initialise a real class field in a separate call. */
     declare readonly text: string;
 
-    constructor({ words, text }: Encoded) {
+    constructor({ commandArgs, resp }: EncodedRequest) {
       // Pass no arguments, because the base class would copy and inspect each of them.
       super(NAME, NO_ARGUMENTS, OPTIONS);
-      this.args = words;
-      this.text = text;
+      this.args = commandArgs;
+      this.text = resp;
     }
 
     override toWritable(): string {
       return this.text;
     }
   }
-  let last: Encoded | undefined;
+  let last: EncodedRequest | undefined;
   // Cache the last two requests, because lock and release requests alternate.
-  let before: Encoded | undefined;
+  let before: EncodedRequest | undefined;
   return (sha1, keys, args) => {
     if (last === undefined || last.args !== args || last.keys !== keys || last.sha1 !== sha1) {
       const again = before?.args === args && before.keys === keys && before.sha1 === sha1;
       [last, before] = [again ? before : encode(sha1, keys, args), last];
     }
-    return new Evalsha(last as Encoded);
+    return new Evalsha(last as EncodedRequest);
   };
 }
 
@@ -105,22 +105,22 @@ function createCachingFactory(Command: CommandClass): EvalshaFactory {
  * Encodes a request as the client does, into a string that is later written as UTF-8. (The encoder in src/embedded/wire works on
  * bytes instead.)
  */
-function encode(sha1: string, keys: readonly string[], args: readonly string[]): Encoded {
+function encode(sha1: string, keys: readonly string[], args: readonly string[]): EncodedRequest {
   // Indexed loops are faster than `concat`, which calls into V8's runtime.
-  const words = new Array<string>(2 + keys.length + args.length);
-  words[0] = sha1;
-  words[1] = String(keys.length);
-  for (let i = 0; i < keys.length; i++) words[2 + i] = keys[i] as string;
-  for (let i = 0; i < args.length; i++) words[2 + keys.length + i] = args[i] as string;
-  let text = encodeArguments(words, false);
+  const commandArgs = new Array<string>(2 + keys.length + args.length);
+  commandArgs[0] = sha1;
+  commandArgs[1] = String(keys.length);
+  for (let i = 0; i < keys.length; i++) commandArgs[2 + i] = keys[i] as string;
+  for (let i = 0; i < args.length; i++) commandArgs[2 + keys.length + i] = args[i] as string;
+  let resp = encodeArguments(commandArgs, false);
   // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
   // with byte lengths if the result contains other characters.
-  if (Buffer.byteLength(text) > text.length) text = encodeArguments(words, true);
-  return { sha1, keys, args, words, text };
+  if (Buffer.byteLength(resp) > resp.length) resp = encodeArguments(commandArgs, true);
+  return { sha1, keys, args, commandArgs, resp };
 }
 
 /** The text between two words, by the length of the second. */
-const SEPARATORS = Array.from({ length: 256 }, (_, length) => separatorOf(length));
+const SEPARATOR_BY_LENGTH = Array.from({ length: 256 }, (_, length) => separatorOf(length));
 
 function separatorOf(length: number): string {
   return `\r\n$${length}\r\n`;
@@ -129,11 +129,12 @@ function separatorOf(length: number): string {
 /** Uses `join`, which allocates one string. Concatenation would allocate one for each part, and then flatten them. */
 function encodeArguments(words: readonly string[], countsBytes: boolean): string {
   const parts = new Array<string>(2 * words.length + 2);
-  parts[0] = `*${words.length + 1}${HEAD}`;
+  parts[0] = `*${words.length + 1}${ENCODED_COMMAND_NAME}`;
   for (let i = 0; i < words.length; i++) {
     const word = words[i] as string;
     const length = countsBytes ? Buffer.byteLength(word) : word.length;
-    parts[2 * i + 1] = length < SEPARATORS.length ? (SEPARATORS[length] as string) : separatorOf(length);
+    parts[2 * i + 1] =
+      length < SEPARATOR_BY_LENGTH.length ? (SEPARATOR_BY_LENGTH[length] as string) : separatorOf(length);
     parts[2 * i + 2] = word;
   }
   parts[2 * words.length + 1] = '\r\n';

@@ -3,12 +3,12 @@
  * server that owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
 
-import type { TrialConnection } from './direct-command.ts';
+import type { ProbeConnection } from './direct-command.ts';
 import { commandClassOf } from './evalsha-command.ts';
 import { slotOf } from './hash-slot.ts';
 import {
   type ConnectionOwner,
-  closeOn,
+  closeOnAbort,
   createChannelPrefixer,
   type SubscribedConnection,
   type SubscriptionSource,
@@ -61,50 +61,53 @@ const ANY_SERVER = '';
 
 export function plainSource(client: DuplicableClient): SubscriptionSource {
   return {
-    nameOf: async (channel) => (client.options?.keyPrefix ?? '') + channel,
-    serverOf: () => ANY_SERVER,
-    open: (_, owner) => open(client, owner, false),
+    resolveChannelName: async (channel) => (client.options?.keyPrefix ?? '') + channel,
+    serverOfChannel: () => ANY_SERVER,
+    open: (_, owner) => openSubscriberConnection(client, owner, false),
   };
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
 export function clusterSource(cluster: NodeMap): SubscriptionSource {
-  const serverOf = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? ANY_SERVER;
+  const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? ANY_SERVER;
   return {
-    nameOf: createChannelPrefixer((script, key) => cluster.eval(script, 1, key)),
-    serverOf,
+    resolveChannelName: createChannelPrefixer((script, key) => cluster.eval(script, 1, key)),
+    serverOfChannel,
     open: async (channel, owner) => {
-      const server = serverOf(channel);
+      const server = serverOfChannel(channel);
       const isIt = ({ options }: DuplicableClient) => `${options?.host}:${options?.port}` === server;
       const master = cluster.nodes('master').find(isIt);
       if (master === undefined) throw new Error('the client does not yet know which node has the slot');
-      return open(master, owner, true);
+      return openSubscriberConnection(master, owner, true);
     },
   };
 }
 
-export async function openTrial(client: DuplicableClient, signal: AbortSignal): Promise<TrialConnection> {
-  const connection = duplicateUntil(client, signal);
+export async function openProbeConnection(
+  client: DuplicableClient,
+  signal: AbortSignal,
+): Promise<ProbeConnection> {
+  const connection = duplicateUntilAborted(client, signal);
   connection.on('error', () => {});
   await connection.connect();
   return { send: (words) => connection.call(...words), isOpen: () => connection.status !== 'end' };
 }
 
-function duplicateUntil(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
+function duplicateUntilAborted(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
   const connection = client.duplicate(OVERRIDES);
-  closeOn(signal, () => {
+  closeOnAbort(signal, () => {
     // Disconnecting a connection that has already ended would start a timer that keeps the process alive for 2 s.
     if (connection.status !== 'end') connection.disconnect();
   });
   return connection;
 }
 
-async function open(
+async function openSubscriberConnection(
   client: DuplicableClient,
   { signal, onLost, onMessage }: ConnectionOwner,
   isCluster: boolean,
 ): Promise<SubscribedConnection> {
-  const connection = duplicateUntil(client, signal);
+  const connection = duplicateUntilAborted(client, signal);
   // `moved` means that the slot has a new master, which cancels the subscription.
   for (const event of ['error', 'close', 'end', 'moved']) connection.on(event, onLost);
   for (const event of ['message', 'smessage'])
@@ -115,7 +118,7 @@ async function open(
     unsubscribe: (channel) => connection.unsubscribe(channel),
   };
   const { ssubscribe, sunsubscribe } = connection;
-  if (!isCluster || !readsShardedMessages(connection) || !ssubscribe || !sunsubscribe) return plain;
+  if (!isCluster || !supportsShardedPubSub(connection) || !ssubscribe || !sunsubscribe) return plain;
   return withShardedFallback(plain, {
     subscribe: (channel) => ssubscribe.call(connection, channel),
     unsubscribe: (channel) => sunsubscribe.call(connection, channel),
@@ -126,7 +129,7 @@ async function open(
  * Whether the client supports sharded pub/sub, as ioredis does from 5.3. Older versions send SSUBSCRIBE as an ordinary
  * command, and mistake its messages for invalid replies.
  */
-function readsShardedMessages(client: object): boolean {
+function supportsShardedPubSub(client: object): boolean {
   const Command = commandClassOf(client) as
     | { checkFlag?(flag: string, command: string): boolean }
     | undefined;

@@ -12,12 +12,12 @@ import {
   clusterSource,
   type DuplicableClient,
   type NodeMap,
-  openTrial,
+  openProbeConnection,
   plainSource,
 } from './ioredis-subscription.ts';
 import { isNoScript } from './normalise-reply.ts';
 import { subscriptionMethodsOf } from './subscriber.ts';
-import { createEvaluateOnDisk, lendSingleConnection } from './wait-aof.ts';
+import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 /** The client's address may still lead to the replica, so it reconnects no more often than this. */
 const LEAVE_REPLICA_EVERY_MS = 5_000;
@@ -72,7 +72,7 @@ export function rejectCallbackClient(client: object, name: string, who: string):
 /** @throws TypeError for a client that only supports callbacks */
 export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
-  const evaluate = evaluator(client);
+  const evaluate = createEvaluate(client);
   const instance = { name: addressOf(client) ?? name, evaluate };
   if (!isIoredis(client)) return instance;
   const isCluster = client.isCluster === true;
@@ -100,10 +100,10 @@ function leaveReplica(client: IoredisClient, nowMs: number): void {
 
 function diskMethodsOf(client: IoredisClient, evaluate: Instance['evaluate']) {
   const call: Send = async ([command = '', ...words]) => client.call(command, ...words);
-  const send = guardDirectCommands(client, call, (signal) => openTrial(client, signal));
+  const send = guardDirectCommands(client, call, (signal) => openProbeConnection(client, signal));
   return {
     evaluateOnDisk: createEvaluateOnDisk({
-      lend: lendSingleConnection({ evaluate, send }),
+      withConnection: withSingleConnection({ evaluate, send }),
       onLost: (callback) => client.on('close', callback),
     }),
     ...serverQueriesOf(send),
@@ -115,7 +115,7 @@ function diskMethodsOf(client: IoredisClient, evaluate: Instance['evaluate']) {
  * in a pipeline. It uses the faster command objects from evalsha-command.ts, unless the client doesn't support them or
  * has `enableAutoPipelining` or `showFriendlyErrorStack` set.
  */
-function evaluator(client: EvalClient): Instance['evaluate'] {
+function createEvaluate(client: EvalClient): Instance['evaluate'] {
   const { options } = client as { options?: IoredisOptions };
   const evalInstead = (
     { source }: Script,

@@ -2,11 +2,11 @@
  * Opens subscriber connections with node-redis. Each is a duplicate of the user's client, connected to the server that
  * owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
-import type { TrialConnection } from './direct-command.ts';
+import type { ProbeConnection } from './direct-command.ts';
 import { slotOf } from './hash-slot.ts';
 import {
   type ConnectionOwner,
-  closeOn,
+  closeOnAbort,
   type SubscribedConnection,
   type SubscriptionSource,
   withShardedFallback,
@@ -69,27 +69,37 @@ const OVERRIDES = {
 const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscription');
 const SOCKET_OVERRIDES = { reconnectStrategy: () => NO_RECONNECT_ERROR, socketTimeout: undefined };
 
-type NameOf = SubscriptionSource['nameOf'];
+type ResolveChannelName = SubscriptionSource['resolveChannelName'];
 const ANY_SERVER = '';
 
-export function singleSource(client: SingleClient, nameOf: NameOf): SubscriptionSource {
-  return { nameOf, serverOf: () => ANY_SERVER, open: (_, owner) => open(duplicateOf(client), owner, false) };
+export function singleSource(
+  client: SingleClient,
+  resolveChannelName: ResolveChannelName,
+): SubscriptionSource {
+  return {
+    resolveChannelName,
+    serverOfChannel: () => ANY_SERVER,
+    open: (_, owner) => openSubscriberConnection(duplicateOf(client), owner, false),
+  };
 }
 
-export function poolSource(pool: ClientPool, nameOf: NameOf): SubscriptionSource {
+export function poolSource(pool: ClientPool, resolveChannelName: ResolveChannelName): SubscriptionSource {
   return {
-    nameOf,
-    serverOf: () => ANY_SERVER,
-    open: async (_, owner) => open(await pool.execute(duplicateOf), owner, false),
+    resolveChannelName,
+    serverOfChannel: () => ANY_SERVER,
+    open: async (_, owner) => openSubscriberConnection(await pool.execute(duplicateOf), owner, false),
   };
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
-export function clusterSource(cluster: ClientCluster, nameOf: NameOf): SubscriptionSource {
+export function clusterSource(
+  cluster: ClientCluster,
+  resolveChannelName: ResolveChannelName,
+): SubscriptionSource {
   const masterOf = (channel: string) => cluster.getSlotMaster(slotOf(channel));
   return {
-    nameOf,
-    serverOf: (channel) => {
+    resolveChannelName,
+    serverOfChannel: (channel) => {
       const { address, id } = masterOf(channel);
       return address ?? id ?? ANY_SERVER;
     },
@@ -97,7 +107,7 @@ export function clusterSource(cluster: ClientCluster, nameOf: NameOf): Subscript
       const master = masterOf(channel);
       const client = master.client ?? (await cluster.nodeClient?.(master));
       if (client === undefined) throw new Error('the cluster has no client for the master of this slot');
-      return open(duplicateOf(client), owner, true);
+      return openSubscriberConnection(duplicateOf(client), owner, true);
     },
   };
 }
@@ -105,14 +115,14 @@ export function clusterSource(cluster: ClientCluster, nameOf: NameOf): Subscript
 /** Subscribes through a duplicate of a Sentinel client, which finds the current master and connects to it. */
 export function sentinelSource(
   sentinel: { duplicate(overrides: object): SubscribingClient },
-  nameOf: NameOf,
+  resolveChannelName: ResolveChannelName,
 ): SubscriptionSource {
   return {
-    nameOf,
-    serverOf: () => ANY_SERVER,
+    resolveChannelName,
+    serverOfChannel: () => ANY_SERVER,
     open: async (_, owner) => {
       const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
-      const connection = await open(duplicate, owner, false);
+      const connection = await openSubscriberConnection(duplicate, owner, false);
       // Add the listeners only after connecting, because the initial connect also fires `topology-change`.
       duplicate.on('topology-change', owner.onLost);
       duplicate.on('client-error', owner.onLost);
@@ -121,10 +131,13 @@ export function sentinelSource(
   };
 }
 
-export async function openTrial(client: SingleClient, signal: AbortSignal): Promise<TrialConnection> {
+export async function openProbeConnection(
+  client: SingleClient,
+  signal: AbortSignal,
+): Promise<ProbeConnection> {
   const connection = duplicateOf(client);
   let isOpen = true;
-  closeOn(signal, () => closeNow(connection));
+  closeOnAbort(signal, () => closeNow(connection));
   connection.on('error', () => {
     isOpen = false;
   });
@@ -136,7 +149,7 @@ function duplicateOf(client: SingleClient): SubscribingClient {
   return client.duplicate({ ...OVERRIDES, socket: { ...client.options?.socket, ...SOCKET_OVERRIDES } });
 }
 
-async function open(
+async function openSubscriberConnection(
   connection: SubscribingClient,
   { signal, onLost, onMessage }: ConnectionOwner,
   isCluster: boolean,
@@ -147,7 +160,7 @@ async function open(
     await undefined;
     await closeNow(connection);
   };
-  closeOn(signal, close);
+  closeOnAbort(signal, close);
   for (const event of ['error', 'end', 'sharded-channel-moved']) connection.on(event, onLost);
   await connection.connect();
   const hear: OnMessage = (message, channel) => onMessage(channel, message);

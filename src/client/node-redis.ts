@@ -3,14 +3,14 @@
  * client or a cluster.
  */
 
-import { serverQueriesOf, syncedRunOf } from './appendfsync.ts';
+import { fetchRunIdIfFsyncAlways, serverQueriesOf } from './appendfsync.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
 import type { Instance, Script } from './instance.ts';
 import {
   type ClientCluster,
   type ClientPool,
   clusterSource,
-  openTrial,
+  openProbeConnection,
   poolSource,
   type SingleClient,
   sentinelSource,
@@ -18,7 +18,7 @@ import {
 } from './node-redis-subscription.ts';
 import { isNoScript } from './normalise-reply.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from './subscriber.ts';
-import { createEvaluateOnDisk, lendSingleConnection } from './wait-aof.ts';
+import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 interface EvalOptions {
   readonly keys: string[];
@@ -82,15 +82,15 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   if (hasMethod(client, 'getMasterNode')) return sentinelInstance(client as Sentinel, name);
   if (hasMethod(client, 'execute')) return poolInstance(client as Pool, name);
   if (hasMethod(client, 'duplicate')) return plainInstance(client as PlainClient, name);
-  return { name, evaluate: evaluator(client) };
+  return { name, evaluate: createEvaluate(client) };
 }
 
 function plainInstance(client: PlainClient, name: string): Instance {
   const commands = promiseApiOf(client);
   return {
     name: addressOf(client) ?? name,
-    evaluate: evaluator(commands),
-    evaluateOnDisk: onDiskOf(client),
+    evaluate: createEvaluate(commands),
+    evaluateOnDisk: evaluateOnDiskOf(client),
     ...serverQueriesOf(sendOf(client)),
     ...subscriptionMethodsOf(
       client,
@@ -104,14 +104,14 @@ function poolInstance(pool: Pool, name: string): Instance {
   const onDisk = new WeakMap<PlainClient, EvaluateOnDisk>();
   return {
     name,
-    evaluate: evaluator(pool),
+    evaluate: createEvaluate(pool),
     evaluateOnDisk: (...call) =>
       pool.execute((client) => {
-        const known = onDisk.get(client) ?? onDiskOf(client);
+        const known = onDisk.get(client) ?? evaluateOnDiskOf(client);
         onDisk.set(client, known);
         return known(...call);
       }),
-    syncedRun: () => pool.execute((client) => syncedRunOf(sendOf(client))),
+    syncedRun: () => pool.execute((client) => fetchRunIdIfFsyncAlways(sendOf(client))),
     info: async () => String(await pool.execute((client) => sendOf(client)(['INFO']))),
     ...subscriptionMethodsOf(
       pool,
@@ -123,17 +123,18 @@ function poolInstance(pool: Pool, name: string): Instance {
 function sentinelInstance(sentinel: Sentinel, name: string): Instance {
   return {
     name,
-    evaluate: evaluator(sentinel),
+    evaluate: createEvaluate(sentinel),
     evaluateOnDisk: createEvaluateOnDisk({
-      lend: (use) =>
+      withConnection: (use) =>
         sentinel.use((lease) =>
-          use({ evaluate: evaluator(lease), send: (words) => lease.sendCommand(false, [...words]) }),
+          use({ evaluate: createEvaluate(lease), send: (words) => lease.sendCommand(false, [...words]) }),
         ),
       onLost: (callback) => {
         for (const event of ['client-error', 'topology-change']) sentinel.on(event, callback);
       },
     }),
-    syncedRun: () => sentinel.use((lease) => syncedRunOf((words) => lease.sendCommand(false, [...words]))),
+    syncedRun: () =>
+      sentinel.use((lease) => fetchRunIdIfFsyncAlways((words) => lease.sendCommand(false, [...words]))),
     ...subscriptionMethodsOf(
       sentinel,
       sentinelSource(sentinel, createChannelPrefixer(prefixedKeyLookup(sentinel))),
@@ -156,8 +157,8 @@ function clusterInstance(cluster: Cluster, name: string): Instance {
 
 /** Returns a function that runs scripts on any kind of node-redis client. */
 export function evaluatorOf(client: NodeRedisClient): Evaluate {
-  if (isCluster(client) && isVersion4(client)) return routedEvaluator(client);
-  return evaluator(promiseApiOf(client as PlainClient));
+  if (isCluster(client) && isVersion4(client)) return createRoutedEvaluate(client);
+  return createEvaluate(promiseApiOf(client as PlainClient));
 }
 
 /** Returns the object whose commands return promises. Outside legacy mode, even reading `v4` throws. */
@@ -165,7 +166,7 @@ function promiseApiOf(client: PlainClient): NonNullable<PlainClient['v4']> {
   return client.options?.legacyMode === true ? (client.v4 ?? client) : client;
 }
 
-function evaluator(client: NodeRedisClient): Evaluate {
+function createEvaluate(client: NodeRedisClient): Evaluate {
   return async ({ sha1, source }, keys, args) => {
     const options = { keys: [...keys], arguments: [...args] };
     try {
@@ -178,7 +179,7 @@ function evaluator(client: NodeRedisClient): Evaluate {
 }
 
 /** The cluster clients of node-redis 4 send `eval` and `evalSha` to a random node, so pass the first key for routing. */
-function routedEvaluator(cluster: Cluster): Evaluate {
+function createRoutedEvaluate(cluster: Cluster): Evaluate {
   return async ({ sha1, source }, keys, args) => {
     const words = [String(keys.length), ...keys, ...args];
     try {
@@ -190,9 +191,9 @@ function routedEvaluator(cluster: Cluster): Evaluate {
   };
 }
 
-function onDiskOf(client: PlainClient): EvaluateOnDisk {
+function evaluateOnDiskOf(client: PlainClient): EvaluateOnDisk {
   return createEvaluateOnDisk({
-    lend: lendSingleConnection({ evaluate: evaluatorOf(client), send: sendOf(client) }),
+    withConnection: withSingleConnection({ evaluate: evaluatorOf(client), send: sendOf(client) }),
     onLost: (callback) => {
       for (const event of ['reconnecting', 'end']) client.on(event, callback);
     },
@@ -201,7 +202,7 @@ function onDiskOf(client: PlainClient): EvaluateOnDisk {
 
 function sendOf(client: PlainClient): Send {
   const send: Send = async (words) => promiseApiOf(client).sendCommand([...words]);
-  return guardDirectCommands(client, send, (signal) => openTrial(client, signal));
+  return guardDirectCommands(client, send, (signal) => openProbeConnection(client, signal));
 }
 
 function prefixedKeyLookup(client: NodeRedisClient): Parameters<typeof createChannelPrefixer>[0] {

@@ -27,9 +27,9 @@ export interface ConnectionOwner {
 /** Opens subscriber connections for one particular client. */
 export interface SubscriptionSource {
   /** Returns the channel's name on the server. Clients add their key prefix to keys, but not to channels. */
-  nameOf(channel: string): Promise<string>;
+  resolveChannelName(channel: string): Promise<string>;
   /** Returns the server that owns a channel. Only a cluster has more than one. */
-  serverOf(channel: string): string;
+  serverOfChannel(channel: string): string;
   /** Opens a connection to the server of this channel. */
   open(channel: string, owner: ConnectionOwner): Promise<SubscribedConnection>;
 }
@@ -52,9 +52,9 @@ interface Connection {
    * Channels whose UNSUBSCRIBE is not yet confirmed. They cannot be subscribed to again before that, because clients
    * confuse the two confirmations.
    */
-  readonly leaving: Map<string, Promise<unknown>>;
+  readonly pendingUnsubscribes: Map<string, Promise<unknown>>;
   readonly opened: Promise<SubscribedConnection>;
-  readonly lose: () => void;
+  readonly markLost: () => void;
 }
 
 const subscribers = new WeakMap<object, Subscriber>();
@@ -87,16 +87,16 @@ class Subscriber {
    * may have been missed, after which the subscription is closed.
    */
   async listen(channel: string, { owner, onMessage, onLost }: Listener): Promise<Unsubscribe> {
-    const name = await this.#source.nameOf(channel);
+    const name = await this.#source.resolveChannelName(channel);
     const connection = this.#connectionFor(name);
     return new Promise((resolve, reject) => {
       const refuse = (cause: unknown) =>
         reject(cause instanceof Error ? cause : new Error('the connection was lost'));
       const listener: Listener = { owner, onMessage, onLost: refuse };
-      const shared = join(connection, name, listener);
+      const shared = addChannelListener(connection, name, listener);
       const stop = () => {
         const { listeners } = shared;
-        if (listeners.delete(listener) && listeners.size === 0) leave(connection, name, shared);
+        if (listeners.delete(listener) && listeners.size === 0) unsubscribeChannel(connection, name, shared);
       };
       const confirm = () => {
         listener.onLost = () => onLost();
@@ -112,15 +112,15 @@ class Subscriber {
       for (const [name, channel] of [...connection.channels]) {
         const { listeners } = channel;
         for (const listener of listeners) if (listener.owner === owner) listeners.delete(listener);
-        if (listeners.size === 0) leave(connection, name, channel);
+        if (listeners.size === 0) unsubscribeChannel(connection, name, channel);
       }
       // A connection whose only subscription was refused has no channel to leave.
-      if (connection.channels.size === 0) connection.lose();
+      if (connection.channels.size === 0) connection.markLost();
     }
   }
 
   #connectionFor(name: string): Connection {
-    const server = this.#source.serverOf(name);
+    const server = this.#source.serverOfChannel(name);
     const known = this.#connections.get(server);
     if (known !== undefined) return known;
     const channels = new Map<string, Channel>();
@@ -135,7 +135,7 @@ class Subscriber {
       for (const listener of channels.get(channel)?.listeners ?? []) listener.onMessage(message);
     };
     const opened = this.#source.open(name, { signal: closing.signal, onMessage, onLost });
-    const connection = { channels, leaving: new Map(), opened, lose: onLost };
+    const connection = { channels, pendingUnsubscribes: new Map(), opened, markLost: onLost };
     if (!closing.signal.aborted) this.#connections.set(server, connection);
     opened.catch(onLost);
     return connection;
@@ -149,7 +149,7 @@ function notifyLoss(listeners: Set<Listener>, cause: unknown): void {
 }
 
 /** Adds a listener to a channel, and subscribes to it if this is the first. */
-function join(connection: Connection, name: string, listener: Listener): Channel {
+function addChannelListener(connection: Connection, name: string, listener: Listener): Channel {
   const known = connection.channels.get(name);
   if (known !== undefined) {
     known.listeners.add(listener);
@@ -157,7 +157,7 @@ function join(connection: Connection, name: string, listener: Listener): Channel
   }
   const subscribe = async () => {
     const opened = await connection.opened;
-    await connection.leaving.get(name);
+    await connection.pendingUnsubscribes.get(name);
     return opened.subscribe(name);
   };
   const confirmed = subscribe();
@@ -167,11 +167,11 @@ function join(connection: Connection, name: string, listener: Listener): Channel
   return channel;
 }
 
-function leave(connection: Connection, name: string, channel: Channel): void {
+function unsubscribeChannel(connection: Connection, name: string, channel: Channel): void {
   if (!removeChannel(connection, name, channel)) return;
-  const { leaving, opened, channels, lose } = connection;
+  const { pendingUnsubscribes, opened, channels, markLost } = connection;
   if (channels.size === 0) {
-    lose();
+    markLost();
     return;
   }
   const left = channel.confirmed
@@ -179,9 +179,9 @@ function leave(connection: Connection, name: string, channel: Channel): void {
     // Ignore errors: either the subscription was never confirmed, or it has already been lost with the connection.
     .catch(() => {})
     .finally(() => {
-      if (leaving.get(name) === left) leaving.delete(name);
+      if (pendingUnsubscribes.get(name) === left) pendingUnsubscribes.delete(name);
     });
-  leaving.set(name, left);
+  pendingUnsubscribes.set(name, left);
 }
 
 /** Removes a channel. Returns false if it was already removed, or has been replaced by a new subscription. */
@@ -193,7 +193,7 @@ function removeChannel({ channels }: Connection, name: string, channel: Channel)
  * Closes a client when the signal aborts. Errors are ignored, because each library throws something different if the
  * client is already closed.
  */
-export function closeOn(signal: AbortSignal, close: () => unknown): void {
+export function closeOnAbort(signal: AbortSignal, close: () => unknown): void {
   const closeQuietly = async () => close();
   signal.addEventListener('abort', () => void closeQuietly().catch(() => {}), { once: true });
 }
@@ -206,7 +206,7 @@ export function closeOn(signal: AbortSignal, close: () => unknown): void {
  */
 export function createChannelPrefixer(
   keyAt: (script: string, key: string) => Promise<unknown>,
-): SubscriptionSource['nameOf'] {
+): SubscriptionSource['resolveChannelName'] {
   let prefix: string | undefined;
   return async (channel) => {
     if (prefix === undefined) {

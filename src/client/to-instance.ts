@@ -95,12 +95,12 @@ function withConnectionWatch(client: object, instance: Instance): Instance {
   if (!hasMethod(client, 'on')) return instance;
   const watch = watchOf(client as Emitter);
   // Close the subscriber connection when the user's client quits, or it would keep the process alive.
-  if (instance.close !== undefined) watch.ends.add(instance.close);
+  if (instance.close !== undefined) watch.endListeners.add(instance.close);
   return {
     ...instance,
     lastSeen: watch.lastSeen,
     connectionError: () => watch.error,
-    onReconnect: (listener) => watch.reconnects.add(listener),
+    onReconnect: (listener) => watch.reconnectListeners.add(listener),
   };
 }
 

@@ -17,21 +17,24 @@ export interface AofConnection {
 /** The capabilities that `createEvaluateOnDisk` needs from a client. */
 export interface AofWaiter {
   /** Reserves one connection while `use` runs. WAITAOF must be sent on the connection that made the writes. */
-  readonly lend: <T>(use: (connection: AofConnection) => Promise<T>) => Promise<T>;
+  readonly withConnection: <T>(use: (connection: AofConnection) => Promise<T>) => Promise<T>;
   /** Registers a callback that runs whenever a connection is lost. */
   readonly onLost: (callback: () => void) => void;
 }
 
-/** Implements `lend` for a client with a single connection. */
-export function lendSingleConnection(connection: AofConnection): AofWaiter['lend'] {
+/** Implements `withConnection` for a client with a single connection. */
+export function withSingleConnection(connection: AofConnection): AofWaiter['withConnection'] {
   return (use) => use(connection);
 }
 
-const LOCAL_DISK = '1';
-const NO_REPLICAS = '0';
+const WAITAOF_NUMLOCAL = '1';
+const WAITAOF_NUMREPLICAS = '0';
 
 /** Builds an instance's `evaluateOnDisk` method. */
-export function createEvaluateOnDisk({ lend, onLost }: AofWaiter): NonNullable<Instance['evaluateOnDisk']> {
+export function createEvaluateOnDisk({
+  withConnection,
+  onLost,
+}: AofWaiter): NonNullable<Instance['evaluateOnDisk']> {
   let losses = 0;
   let isWatching = false;
   /**
@@ -41,7 +44,7 @@ export function createEvaluateOnDisk({ lend, onLost }: AofWaiter): NonNullable<I
   return (script, keys, args, { timeoutMs, signal }) => {
     if (!isWatching) onLost(() => void losses++);
     isWatching = true;
-    return lend(async (connection) => {
+    return withConnection(async (connection) => {
       const before = losses;
       const evaluated = connection.evaluate(script, keys, args, signal);
       // Check that the server's WAITAOF is reliable. This runs concurrently with the script, so it adds no latency. It
@@ -63,7 +66,7 @@ export function createEvaluateOnDisk({ lend, onLost }: AofWaiter): NonNullable<I
 
 async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unknown> {
   try {
-    return await send(['WAITAOF', LOCAL_DISK, NO_REPLICAS, String(Math.ceil(timeoutMs))]);
+    return await send(['WAITAOF', WAITAOF_NUMLOCAL, WAITAOF_NUMREPLICAS, String(Math.ceil(timeoutMs))]);
   } catch (error) {
     throw explainError(error);
   }
@@ -98,12 +101,13 @@ async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | 
  * doesn't, and Redis 8.0 does again. tidelock's own engine reports version 7.0, and waits.
  */
 function waitsForFsync(info: string): boolean {
-  const [major = 0, minor = 0] = versionIn(info, 'valkey') ?? versionIn(info, 'redis') ?? [];
-  const isValkey = versionIn(info, 'valkey') !== undefined;
+  const [major = 0, minor = 0] =
+    parseServerVersion(info, 'valkey') ?? parseServerVersion(info, 'redis') ?? [];
+  const isValkey = parseServerVersion(info, 'valkey') !== undefined;
   return (major === 7 && minor <= 2) || (major >= 8 && !isValkey);
 }
 
-function versionIn(info: string, server: 'redis' | 'valkey'): readonly number[] | undefined {
+function parseServerVersion(info: string, server: 'redis' | 'valkey'): readonly number[] | undefined {
   return new RegExp(`^${server}_version:(\\d+)\\.(\\d+)`, 'm').exec(info)?.slice(1).map(Number);
 }
 

@@ -13,7 +13,7 @@ import {
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
-import { checkedNames, checkedRedlockOptions, lockOptionsOf } from './redlock/option-check.ts';
+import { checkedNames, checkRedlockOptions, normalizeLockOptions } from './redlock/option-check.ts';
 import {
   checkInteger,
   type LockOptions,
@@ -89,7 +89,7 @@ export class Redlock {
       throw new TypeError('Redlock takes an array of clients: new Redlock([client])');
     if (new Set(clients).size < clients.length)
       throw new RangeError('the same client is listed twice: pass one client for each Redis server');
-    const world = checkedRedlockOptions(options).world ?? worldOfClients(clients);
+    const world = checkRedlockOptions(options).world ?? worldOfClients(clients);
     this.#locks = new QuorumLocks(
       toInstances(clients),
       world === undefined ? options : { ...options, world },
@@ -143,7 +143,7 @@ export class Redlock {
     // This method isn't `async`, to avoid the cost of a second promise, so synchronous errors are turned into
     // rejections by hand.
     try {
-      return this.#locks.acquire(resources, lockOptionsOf(options, more));
+      return this.#locks.acquire(resources, normalizeLockOptions(options, more));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -171,7 +171,7 @@ export class Redlock {
     resources: string | readonly string[],
     options?: TryOptions | number,
   ): Promise<Lock | undefined> {
-    return this.#locks.tryAcquire(resources, lockOptionsOf(options));
+    return this.#locks.tryAcquire(resources, normalizeLockOptions(options));
   }
 
   /**
@@ -211,7 +211,7 @@ export class Redlock {
   ): Promise<T> {
     const [options, more] = rest.slice(0, -1) as [(LockOptions | number)?, LockOptions?];
     const callback = checkCallback<T>('using', rest.at(-1));
-    return this.#locks.using(resources, lockOptionsOf(options, more), callback);
+    return this.#locks.using(resources, normalizeLockOptions(options, more), callback);
   }
 
   /**
@@ -238,7 +238,7 @@ export class Redlock {
   ): Promise<Outcome<T>> {
     const [options] = rest.slice(0, -1) as [(TryOptions | number)?];
     const callback = checkCallback<T>('tryUsing', rest.at(-1));
-    return this.#locks.tryUsing(resources, lockOptionsOf(options), callback);
+    return this.#locks.tryUsing(resources, normalizeLockOptions(options), callback);
   }
 
   /**

@@ -14,7 +14,7 @@
  */
 export { badArgument, badType, LuaError, type LuaPosition, raise, Unwind } from './error/error.ts';
 export type { LuaRun } from './run.ts';
-export { READONLY } from './runtime/access.ts';
+export { READONLY_MESSAGE } from './runtime/access.ts';
 export {
   checkInteger,
   checkNumber,
@@ -32,9 +32,15 @@ export {
   returnsOneValue,
   returnsString,
 } from './runtime/builtin.ts';
-export { detached, mapBytes } from './runtime/long-string.ts';
+export { detachSubstring, mapBytes } from './runtime/long-string.ts';
 export { fieldTable, type Layout, layoutOf, listTable } from './value/constructor-layout.ts';
-export { enterTables, listSize, preallocatesArrays, sizeAfterAppends, withTables } from './value/hash.ts';
+export {
+  listSize,
+  preallocatesArrays,
+  setValkeyTables,
+  sizeAfterAppends,
+  withValkeyTables,
+} from './value/hash.ts';
 export { numberToString, stringToNumber, toNumber, truncate } from './value/number.ts';
 export {
   Coroutine,

@@ -4,7 +4,7 @@
  */
 import { enterRecorder, Unwind } from './error/error.ts';
 import type { State } from './runtime/state.ts';
-import { type Threads, TICK } from './runtime/thread.ts';
+import { SLICE_ENDED, type Threads } from './runtime/thread.ts';
 import type { Coroutine, LuaFunction, LuaValue } from './value/value.ts';
 
 export class LuaRun {
@@ -22,9 +22,9 @@ export class LuaRun {
     state.consStrings.begin();
     state.recorder.begin();
     state.isResumable = true;
-    state.ending = undefined;
+    state.pendingUnwind = undefined;
     state.at = undefined;
-    state.deepen();
+    state.enterCCall();
     this.#thread = threads.begin(body);
   }
 
@@ -37,11 +37,11 @@ export class LuaRun {
     try {
       const args = this.#thread.isStarted ? undefined : this.#args;
       const step = this.#threads.advance(this.#thread, args);
-      if (step === TICK) return undefined;
+      if (step === SLICE_ENDED) return undefined;
       this.#leave();
       return step;
     } catch (thrown) {
-      const error = this.#state.leaving(thrown);
+      const error = this.#state.toOutgoingError(thrown);
       this.#leave();
       throw error;
     } finally {
@@ -51,13 +51,13 @@ export class LuaRun {
 
   /** Makes the next step throw an Unwind with this reason. */
   end(reason: unknown): void {
-    this.#state.ending = new Unwind(reason);
+    this.#state.pendingUnwind = new Unwind(reason);
   }
 
   #leave(): void {
     const state = this.#state;
     state.isResumable = false;
-    state.ending = undefined;
+    state.pendingUnwind = undefined;
     state.depth = this.#depth;
     state.nesting = 0;
     state.current = undefined;

@@ -18,7 +18,7 @@ import { LuaRun } from './run.ts';
 import type { Library } from './runtime/builtin.ts';
 import { type CodeEnvironment, makeCodeEnvironment, makeRuntime } from './runtime/code-environment.ts';
 import { Host } from './runtime/host.ts';
-import { FUEL, State } from './runtime/state.ts';
+import { DEFAULT_FUEL, State } from './runtime/state.ts';
 import { Threads } from './runtime/thread.ts';
 import { baseLibrary, makeInlinedBuiltins } from './stdlib/base.ts';
 import { coroutineLibrary, makeYield } from './stdlib/coroutine.ts';
@@ -37,13 +37,16 @@ const BASE_LIBRARY_NAMES = (
 const BASE_NAMES_AFTER_VERSION = ['ipairs', 'pairs', 'newproxy'];
 
 /** Memory that parsing allocates per byte of source. About 110 bytes stay live, and the rest is garbage. */
-const PARSED_BYTES = 320;
+const HEAP_BYTES_PER_SOURCE_BYTE = 320;
 
 /** Options for compiling outside a run: no fuel is charged, but the heap must have room. */
-const HOST_PARSE_OPTIONS: ParseOptions = { depth: 0, pay: (bytes) => checkHeapRoom(bytes * PARSED_BYTES) };
+const HOST_PARSE_OPTIONS: ParseOptions = {
+  depth: 0,
+  chargeFuel: (bytes) => checkHeapRoom(bytes * HEAP_BYTES_PER_SOURCE_BYTE),
+};
 
 /** Runs `compile`, and converts the RangeError from a full heap to Lua's "not enough memory". */
-function withinMemory<Result>(compile: () => Result): Result {
+function withMemoryErrors<Result>(compile: () => Result): Result {
   try {
     return compile();
   } catch (thrown) {
@@ -57,20 +60,20 @@ export class LuaVm {
   readonly #threads: Threads;
   /** The VM's interface for builtins. */
   readonly host: Host;
-  readonly #compileAfter: number | undefined;
-  readonly #loaded = new RecentChunks();
+  readonly #compileThreshold: number | undefined;
+  readonly #recentChunks = new RecentChunks();
   /**
    * Set by trace/hook.ts. Returns the main function for a chunk that the hook watches, or undefined for any other
    * chunk.
    */
-  watch: ((main: Proto) => LuaFunction | undefined) | undefined;
+  loadWatchedChunk: ((main: Proto) => LuaFunction | undefined) | undefined;
 
   /**
    * Creates a VM with the base library and `coroutine`. Add other libraries with `register`.
    * @param compileAfter for tests: how many instructions of a chunk to interpret before compiling it
    */
   constructor(compileAfter?: number) {
-    this.#compileAfter = compileAfter;
+    this.#compileThreshold = compileAfter;
     const runtime = makeRuntime(this.#state);
     this.host = new Host(runtime);
     this.#threads = new Threads(this.#state, runtime.calls);
@@ -97,9 +100,9 @@ export class LuaVm {
    * @throws LuaError if the chunk doesn't compile
    */
   compile(source: string, chunkName: string): LuaFunction {
-    return withinMemory(() => {
+    return withMemoryErrors(() => {
       const proto = parse(source, chunkName, HOST_PARSE_OPTIONS);
-      return this.watch?.(proto) ?? compileChunk(proto, this.#environment).factoryOf(proto)();
+      return this.loadWatchedChunk?.(proto) ?? compileChunk(proto, this.#environment).factoryOf(proto)();
     });
   }
 
@@ -107,12 +110,12 @@ export class LuaVm {
    * Like `compile`, for a chunk that may only run once: it is interpreted until it becomes hot. Also returns all its
    * string constants, which include the names of the globals that it uses.
    */
-  read(
+  compileLazily(
     source: string,
     chunkName: string,
     cache?: CompileCache,
   ): { body: LuaFunction; strings: ReadonlySet<string> } {
-    return withinMemory(() => {
+    return withMemoryErrors(() => {
       const compile = (): Proto => parse(source, chunkName, HOST_PARSE_OPTIONS);
       const proto = cache?.get(`${chunkName.length}:${chunkName}${source}`, compile) ?? compile();
       return { body: this.#interpret(proto), strings: collectStrings(proto, new Set()) };
@@ -123,27 +126,28 @@ export class LuaVm {
    * Checks a chunk's syntax without preparing it to run.
    * @throws LuaError if the chunk doesn't compile
    */
-  check(source: string, chunkName: string): void {
-    withinMemory(() => parse(source, chunkName, HOST_PARSE_OPTIONS));
+  checkSyntax(source: string, chunkName: string): void {
+    withMemoryErrors(() => parse(source, chunkName, HOST_PARSE_OPTIONS));
   }
 
   #interpret(proto: Proto): LuaFunction {
     const watched =
-      this.watch?.(proto) ??
+      this.loadWatchedChunk?.(proto) ??
       (this.#environment.probe && compileChunk(proto, this.#environment).factoryOf(proto)());
     return watched ?? this.#chunkOf(proto).body;
   }
 
   #chunkOf(proto: Proto): InterpretedChunk {
-    return new InterpretedChunk(proto, this.host.runtime, this.#environment, this.#compileAfter);
+    return new InterpretedChunk(proto, this.host.runtime, this.#environment, this.#compileThreshold);
   }
 
   /** Compiles a chunk for `loadstring`. This happens during a run, so it is charged fuel. */
   #load(source: string, name: string): LuaFunction {
     const compile = (): Proto =>
-      parse(source, name, { depth: this.#state.depth, pay: this.host.chargeCompiling() });
-    if (this.watch !== undefined || this.#environment.probe !== undefined) return this.#interpret(compile());
-    return this.#loaded.get(source, name, () => this.#chunkOf(compile())).body;
+      parse(source, name, { depth: this.#state.depth, chargeFuel: this.host.chargeCompiling() });
+    if (this.loadWatchedChunk !== undefined || this.#environment.probe !== undefined)
+      return this.#interpret(compile());
+    return this.#recentChunks.get(source, name, () => this.#chunkOf(compile())).body;
   }
 
   /**
@@ -165,7 +169,7 @@ export class LuaVm {
       const compiled = typeof callee === 'function' ? callee.compiled : undefined;
       return this.host.runtime.calls.fromOutside(compiled ?? callee, args);
     } catch (thrown) {
-      const error = state.leaving(thrown);
+      const error = state.toOutgoingError(thrown);
       state.depth = depth;
       state.nesting = nesting;
       state.current = current;
@@ -183,27 +187,27 @@ export class LuaVm {
 
   /** Builds a library's table and assigns it to a global. */
   register(name: string, members: Library): LuaTable {
-    const table = this.host.library(members);
+    const table = this.host.makeLibraryTable(members);
     this.globals.set(name, table);
     return table;
   }
 
   /** Registers the base library in C Lua's order, which determines the order of `pairs(_G)`. */
   #registerBaseLibrary(members: Library): void {
-    for (const name of BASE_LIBRARY_NAMES) this.globals.set(name, this.host.member(members[name]));
+    for (const name of BASE_LIBRARY_NAMES) this.globals.set(name, this.host.toLuaMember(members[name]));
     this.globals.set('_VERSION', 'Lua 5.1');
-    for (const name of BASE_NAMES_AFTER_VERSION) this.globals.set(name, this.host.member(members[name]));
+    for (const name of BASE_NAMES_AFTER_VERSION) this.globals.set(name, this.host.toLuaMember(members[name]));
   }
 
   /** Sets the members of a library as globals. */
   registerGlobals(members: Library): void {
-    for (const name of Object.keys(members)) this.globals.set(name, this.host.member(members[name]));
+    for (const name of Object.keys(members)) this.globals.set(name, this.host.toLuaMember(members[name]));
   }
 
   /** Declares a global that holds a table, and returns a fast setter for it. No globals may be added afterwards. */
   globalSetter(name: string): (table: LuaTable) => void {
     const { globals, fixedGlobals } = this.#state;
-    const place = fixedGlobals.add(name);
+    const place = fixedGlobals.declareHostGlobal(name);
     return (table) => {
       globals.nodes[place] = table;
     };
@@ -213,8 +217,8 @@ export class LuaVm {
    * Declares that the globals will no longer change, except through `globalSetter`. Code that is compiled after this
    * call runs faster. The globals must be read-only, and `withGlobals` must not be called.
    */
-  fixGlobals(): void {
-    this.#state.fixedGlobals.fix();
+  freezeGlobals(): void {
+    this.#state.fixedGlobals.freeze();
   }
 
   /**
@@ -222,11 +226,11 @@ export class LuaVm {
    * too.
    */
   withGlobals<Result>(others: LuaTable, action: () => Result): Result {
-    this.globals.exchange(others);
+    this.globals.swapContents(others);
     try {
       return action();
     } finally {
-      this.globals.exchange(others);
+      this.globals.swapContents(others);
     }
   }
 
@@ -258,7 +262,7 @@ export class LuaVm {
    * an `Unwind`: Lua code can't catch it, and the VM fills in its position. The default always returns 2^30.
    */
   set onFuel(hook: (() => number) | undefined) {
-    this.#state.onFuel = hook ?? (() => FUEL);
+    this.#state.onFuel = hook ?? (() => DEFAULT_FUEL);
   }
 
   /**
@@ -270,13 +274,13 @@ export class LuaVm {
   }
 
   /** The values of a Lua closure's upvalues. `fn` must not be a builtin. */
-  capturesOf(fn: LuaFunction): readonly LuaValue[] {
-    return this.#state.insidesOf(fn).upvalues.map(({ v }) => v);
+  upvaluesOf(fn: LuaFunction): readonly LuaValue[] {
+    return this.#state.inspectClosure(fn).upvalues.map(({ v }) => v);
   }
 
   /** Whether a Lua function, or one nested in it, assigns to an upvalue. `fn` must not be a builtin. */
-  assignsCaptures(fn: LuaFunction): boolean {
-    return assignsCaptures(this.#state.insidesOf(fn).unit.proto);
+  assignsUpvalues(fn: LuaFunction): boolean {
+    return assignsUpvalues(this.#state.inspectClosure(fn).unit.proto);
   }
 
   /** Whether a `LuaRun` is in progress. */
@@ -290,7 +294,7 @@ export class LuaVm {
   }
 
   /** Compiles a small script, so that the first real one doesn't have to wait for the compiler to load. */
-  warm(): void {
+  warmUp(): void {
     this.compile(
       'local t={} for i=1,2 do t[i]=function(...) return i..select("#",...) end end return #t',
       '=warm',
@@ -304,6 +308,6 @@ function collectStrings({ constants, children }: Proto, into: Set<string>): Set<
   return into;
 }
 
-function assignsCaptures({ code, children }: Proto): boolean {
-  return code.some((word) => opOf(word) === OP.SETUPVAL) || children.some(assignsCaptures);
+function assignsUpvalues({ code, children }: Proto): boolean {
+  return code.some((word) => opOf(word) === OP.SETUPVAL) || children.some(assignsUpvalues);
 }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { evaluateHere, IS_MAIN_REALM } from '../../src/base/evaluate.ts';
+import { evaluateInThisRealm, IS_MAIN_REALM } from '../../src/base/evaluate.ts';
 
-it("evaluateHere runs code in the caller's realm, and shows the given file name in stack traces", () => {
-  const make = evaluateHere('(() => {\nreturn new Error("x"); })', 'some-file.js') as () => Error;
+it("evaluateInThisRealm runs code in the caller's realm, and shows the given file name in stack traces", () => {
+  const make = evaluateInThisRealm('(() => {\nreturn new Error("x"); })', 'some-file.js') as () => Error;
   expect(make()).toBeInstanceOf(Error);
   expect(make().stack).toContain('some-file.js:2');
 });

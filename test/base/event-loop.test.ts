@@ -93,9 +93,9 @@ describe('with fake timers installed', () => {
     const late = (await import(path)) as typeof import('../../src/base/event-loop.ts');
     expect(late.dateNow()).toBeGreaterThan(1_700_000_000_000);
     const start = late.hrtime();
-    await new Promise<void>((resolve) => void late.startTimeout(resolve, 2));
-    await new Promise<void>((resolve) => void late.nextTurn(resolve));
-    await new Promise<void>((resolve) => late.microtask(resolve));
+    await new Promise<void>((resolve) => void late.realSetTimeout(resolve, 2));
+    await new Promise<void>((resolve) => void late.realSetImmediate(resolve));
+    await new Promise<void>((resolve) => late.realQueueMicrotask(resolve));
     expect(late.hrtime(start)).not.toEqual([0, 0]);
   });
 });

@@ -4,7 +4,7 @@ import { checkOptions, nearestName } from '../../src/base/option-name.ts';
 
 const NAMES = ['ttlMs', 'waitMs', 'retry', 'signal', 'databases', 'maxMemoryBytes'];
 const OWNER = {
-  what: 'Thing',
+  ownerName: 'Thing',
   aliases: { retryCount: 'waitMs', maxmemory: 'set it with CONFIG SET maxmemory' },
 };
 

@@ -1,12 +1,12 @@
 /** Tests how the build assigns the package's chunks to files. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Chunk, Files } from '../../build/files.ts';
+import { type Chunk, OutputFiles } from '../../build/files.ts';
 
-const chunk = (needs: readonly string[] = [], bytes = 100): Chunk => ({
+const chunk = (imports: readonly string[] = [], bytes = 100): Chunk => ({
   text: '.'.repeat(bytes),
   exports: [],
-  needs,
+  imports,
 });
 
 const PARTS = {
@@ -18,7 +18,7 @@ const PARTS = {
 };
 
 it('the build copies a small shared bundle chunk into each output file that imports it', () => {
-  const files = new Files(
+  const files = new OutputFiles(
     new Map(
       Object.entries({
         ...PARTS,
@@ -30,7 +30,7 @@ it('the build copies a small shared bundle chunk into each output file that impo
       }),
     ),
   );
-  expect([...files.chunksOf].map(([file, names]) => [file, ...names])).toEqual([
+  expect([...files.chunksByFile].map(([file, names]) => [file, ...names])).toEqual([
     ['engine', 'index'],
     ['redlock', 'redlock'],
     ['string-commands', 'string-commands'],
@@ -50,8 +50,10 @@ it('the build gives a dynamically imported bundle chunk its own output file, how
     'shared-late': chunk(['shared-small']),
     'shared-small': chunk(),
   };
-  const files = new Files(new Map(Object.entries(chunks)));
-  expect(files.chunksOf.get(files.fileOf('shared-late'))).toEqual(new Set(['shared-late', 'shared-small']));
+  const files = new OutputFiles(new Map(Object.entries(chunks)));
+  expect(files.chunksByFile.get(files.fileOf('shared-late'))).toEqual(
+    new Set(['shared-late', 'shared-small']),
+  );
 });
 
 it("the build puts each bundle chunk's dependencies in the same output file, or in the one that fileOf() names", () => {
@@ -73,11 +75,13 @@ it("the build puts each bundle chunk's dependencies in the same output file, or 
         ['server', chunk(ofServer)],
         ...drawn,
       ]);
-      const files = new Files(chunks);
-      for (const inFile of files.chunksOf.values())
+      const files = new OutputFiles(chunks);
+      for (const inFile of files.chunksByFile.values())
         for (const name of inFile)
-          for (const needed of chunks.get(name)?.needs ?? [])
-            expect(inFile.has(needed) || files.chunksOf.get(files.fileOf(needed))?.has(needed)).toBe(true);
+          for (const needed of chunks.get(name)?.imports ?? [])
+            expect(inFile.has(needed) || files.chunksByFile.get(files.fileOf(needed))?.has(needed)).toBe(
+              true,
+            );
     }),
   );
 });

@@ -1,6 +1,6 @@
 /** Detecting `appendfsync always` from a server's settings, in every format in which clients return them. */
 import { expect, it } from 'vitest';
-import { syncedRunOf } from '../../src/client/appendfsync.ts';
+import { fetchRunIdIfFsyncAlways } from '../../src/client/appendfsync.ts';
 
 const RUN = '0123456789abcdef0123456789abcdef01234567';
 const INFO = `# Server\r\nredis_version:8.0.2\r\nrun_id:${RUN}\r\n`;
@@ -25,7 +25,7 @@ it.each<[string, unknown, string | undefined]>([
       if (settings instanceof Error) throw settings;
       return settings;
     };
-    expect(await syncedRunOf(send)).toBe(run);
+    expect(await fetchRunIdIfFsyncAlways(send)).toBe(run);
     expect(sent).toEqual(['INFO server', 'CONFIG GET *append*']);
   },
 );

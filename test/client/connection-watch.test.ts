@@ -87,7 +87,7 @@ describe('ConnectionWatch', () => {
     const client = new EventEmitter();
     let count = 0;
     const listener = () => count++;
-    watchOf(client).reconnects.add(listener);
+    watchOf(client).reconnectListeners.add(listener);
     for (const event of events) client.emit(event);
     expect(count).toBe(expected);
   });

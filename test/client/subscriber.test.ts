@@ -15,11 +15,11 @@ class FakeSource implements SubscriptionSource {
   readonly owners: ConnectionOwner[] = [];
   refusal: Error | undefined;
 
-  readonly nameOf = async (channel: string) => channel;
-  readonly serverOf = (channel: string) => channel.slice(0, 1);
+  readonly resolveChannelName = async (channel: string) => channel;
+  readonly serverOfChannel = (channel: string) => channel.slice(0, 1);
 
   async open(channel: string, owner: ConnectionOwner): Promise<SubscribedConnection> {
-    const server = this.serverOf(channel);
+    const server = this.serverOfChannel(channel);
     this.owners.push(owner);
     this.log.push(`open ${server}`);
     owner.signal.addEventListener('abort', () => this.log.push(`close ${server}`));

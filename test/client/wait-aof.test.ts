@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { toInstance } from '../../src/client/to-instance.ts';
-import { type AofConnection, createEvaluateOnDisk, lendSingleConnection } from '../../src/client/wait-aof.ts';
+import { type AofConnection, createEvaluateOnDisk, withSingleConnection } from '../../src/client/wait-aof.ts';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import { loadScripts } from '../../src/locks/redlock/core/script.ts';
 import { LockUnavailable, Redlock } from '../../src/redlock.ts';
@@ -18,7 +18,10 @@ const VALKEY = 'redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.1.
 
 /** Returns `evaluateOnDisk` for a client with a single connection, which can be lost. */
 function waitingOn({ onLost, ...connection }: AofConnection & { onLost?: (callback: () => void) => void }) {
-  return createEvaluateOnDisk({ lend: lendSingleConnection(connection), onLost: onLost ?? (() => {}) });
+  return createEvaluateOnDisk({
+    withConnection: withSingleConnection(connection),
+    onLost: onLost ?? (() => {}),
+  });
 }
 
 /** Returns a fake `send` that replies by command name. A reply that is an Error is thrown. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { GuaranteeViolation, lockSafetySuite } from '../../src/lab.ts';
 import { CHECKERS } from '../../src/test-tools/lab/check/check-run.ts';
-import { LINEARIZABLE } from '../../src/test-tools/lab/check/linear/linearizable.ts';
+import { LINEARIZABILITY_DESCRIPTION } from '../../src/test-tools/lab/check/linear/linearizable.ts';
 import { readProjectFile } from '../support/project-files.ts';
 
 const PAGE = readProjectFile('docs/test-tools/lab.md');
@@ -43,6 +43,9 @@ it("the guide's sample lock passes the lock tester once the guide's fix is appli
 });
 
 it('the guide describes every guarantee with the same wording as the reports', () => {
-  for (const { promise, about } of [...CHECKERS, { promise: 'linearizable', about: LINEARIZABLE }])
-    expect(PAGE).toContain(`| \`${promise}\` | ${about} |`);
+  for (const { guarantee, description } of [
+    ...CHECKERS,
+    { guarantee: 'linearizable', description: LINEARIZABILITY_DESCRIPTION },
+  ])
+    expect(PAGE).toContain(`| \`${guarantee}\` | ${description} |`);
 });

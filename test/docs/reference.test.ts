@@ -25,7 +25,11 @@ const DESTRUCTURING = /\{([^{}]*)\}(?: = process\.env|: Environment)\b/g;
 
 /** Warning codes and constants, which only look like environment variables. */
 const NOT_VARIABLES = new Set([
+  'REDIS_CALL_PATTERN',
+  'REDIS_ERRORS',
   'REDIS_FLUSH_MODES',
+  'REDIS_MESSAGES',
+  'REDIS_ONLY_OPCODES',
   'REDIS_STYLE',
   'REDIS_VERSION',
   'TIDELOCK_DATA_DROPPED',

@@ -7,7 +7,7 @@ const POLYNOMIAL = 0x1021;
 const BITS_PER_BYTE = 8;
 
 /** Lookup table for CRC16 (XMODEM), indexed by byte. */
-const TABLE: Readonly<Uint16Array> = Uint16Array.from({ length: 256 }, (_, byte) => {
+const CRC16_TABLE: Readonly<Uint16Array> = Uint16Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << BITS_PER_BYTE;
   for (let bit = 0; bit < BITS_PER_BYTE; bit++)
     crc = (crc & 0x8000) !== 0 ? ((crc << 1) ^ POLYNOMIAL) & 0xffff : (crc << 1) & 0xffff;
@@ -19,7 +19,7 @@ export function hashSlotOf(key: ByteString): number {
   const hashed = hashTagOf(key) ?? key;
   let crc = 0;
   for (let i = 0; i < hashed.length; i++)
-    crc = ((crc << 8) & 0xffff) ^ (TABLE[(crc >> 8) ^ hashed.charCodeAt(i)] as number);
+    crc = ((crc << 8) & 0xffff) ^ (CRC16_TABLE[(crc >> 8) ^ hashed.charCodeAt(i)] as number);
   return crc & (SLOT_COUNT - 1);
 }
 

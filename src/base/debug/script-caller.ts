@@ -21,11 +21,12 @@ interface RecordedCall extends ScriptCaller {
 const MAX_RECORDED_CALLS = 1000;
 const MAX_FRAMES = 50;
 /** Shared by all copies of this package in a realm. */
-const NOTES = Symbol.for('tidelock.script-callers');
-const FRAME = /^\s*at (?:async )?(?:.*? \()?(?:file:\/\/)?((?:[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
+const RECORDED_CALLS_KEY = Symbol.for('tidelock.script-callers');
+const STACK_FRAME_PATTERN =
+  /^\s*at (?:async )?(?:.*? \()?(?:file:\/\/)?((?:[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
 
 interface Realm {
-  [NOTES]?: RecordedCall[];
+  [RECORDED_CALLS_KEY]?: RecordedCall[];
   readonly __vitest_worker__?: {
     readonly current?: { readonly type: string; readonly name: string; readonly concurrent?: boolean };
   };
@@ -43,7 +44,7 @@ const realm = globalThis as Realm;
 export const isDebugged = (): boolean => Boolean(process.env.TIDELOCK_DEBUG);
 
 /** Under the debugger, makes a client's method note each script call. `wordsOf` gets the method's first argument. */
-export function noteScriptCalls<Command>(
+export function recordScriptCalls<Command>(
   prototype: object,
   method: string,
   wordsOf: (command: Command) => readonly unknown[],
@@ -54,9 +55,10 @@ export function noteScriptCalls<Command>(
     const [name, , , ...words] = wordsOf(command);
     if (/^(?:eval|fcall)/i.test(String(name))) {
       const bytes = words.map((word) => (Buffer.isBuffer(word) ? fromBuffer(word) : fromText(String(word))));
-      realm[NOTES] = [...(realm[NOTES] ?? []), { ...currentCaller(), words: JSON.stringify(bytes) }].slice(
-        -MAX_RECORDED_CALLS,
-      );
+      realm[RECORDED_CALLS_KEY] = [
+        ...(realm[RECORDED_CALLS_KEY] ?? []),
+        { ...currentCaller(), words: JSON.stringify(bytes) },
+      ].slice(-MAX_RECORDED_CALLS);
     }
     return send.call(this, command, ...rest);
   });
@@ -65,8 +67,8 @@ export function noteScriptCalls<Command>(
 /** Returns the caller of the script that is about to run with these keys and arguments. */
 export function takeCaller(words: readonly string[]): ScriptCaller {
   const wanted = JSON.stringify(words);
-  const notes = realm[NOTES] ?? [];
-  realm[NOTES] = notes.filter((note) => note.words !== wanted);
+  const notes = realm[RECORDED_CALLS_KEY] ?? [];
+  realm[RECORDED_CALLS_KEY] = notes.filter((note) => note.words !== wanted);
   const matching = notes.filter((note) => note.words === wanted);
   // Without a note, the call may be a direct one, such as `engine.eval`.
   if (matching.length === 0) return currentCaller();
@@ -83,7 +85,7 @@ function currentCaller(): ScriptCaller {
   const { stack = '' } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   const frames = stack.split('\n').flatMap((text) => {
-    const [, path, line] = FRAME.exec(text) ?? [];
+    const [, path, line] = STACK_FRAME_PATTERN.exec(text) ?? [];
     return path === undefined ? [] : [`${path}:${line}`];
   });
   // The first frame is this function, so it shows where tidelock is, even if it is linked instead of installed.

@@ -8,7 +8,7 @@ const DARK =
   '--c0:#6ea2ff;--c1:#f09a52;--c2:#b79bff;--c3:#4fc9d4;--c4:#f083bd;--c5:#b5c64c;--c6:#d3a58f;--c7:#9fb3c8;--on:#11151a';
 
 /** The number of client colours. Further clients reuse them. */
-export const COLOURS = 8;
+export const CLIENT_COLOUR_COUNT = 8;
 
 /** Defines both themes. The reader's system setting chooses between them, unless the page sets `data-theme`. */
 export const THEME = `:root{color-scheme:light dark;${LIGHT}}

@@ -4,7 +4,7 @@
  * is used up.
  */
 import { os, process } from '../platform/node.ts';
-import { heapLimitBytes, heapRoomBytes, MAX_UNCHECKED_BYTES, noteReleased } from './heap.ts';
+import { heapLimitBytes, heapRoomBytes, MAX_UNCHECKED_BYTES, reportReleasedBytes } from './heap.ts';
 
 /** Measures free memory, in bytes. */
 export interface MemoryGauge {
@@ -15,70 +15,71 @@ export interface MemoryGauge {
 }
 
 /** Fraction of the free memory granted as an allowance. It is small because other code in the process allocates too. */
-const ALLOWANCE = 1 / 8;
+const ALLOWANCE_FRACTION = 1 / 8;
 const MAX_ALLOWANCE_BYTES = 2 ** 24;
 /**
  * Allocations are refused when less than this much memory is free. Without this floor, the allowance would become so
  * small that every write would have to query V8.
  */
-const MIN_ROOM_BYTES = 2 ** 20;
+const MIN_FREE_BYTES = 2 ** 20;
 /**
  * Fraction of the heap that data may not use, on top of the reserve in heap.ts. Data is long-lived, and the more of the
  * heap it fills, the more often V8 runs a full garbage collection.
  */
 const WORKING_SPACE_FRACTION = 1 / 8;
 /** Fraction of the machine's memory that is kept free. */
-const RESERVED = 1 / 10;
+const RESERVED_MEMORY_FRACTION = 1 / 10;
 
 /** Returns the machine's total memory. */
 export function machineMemoryBytes(): number {
   return os.totalmem();
 }
 
-const PROCESS: MemoryGauge = {
+const PROCESS_GAUGE: MemoryGauge = {
   heapBytes: (neededBytes) => heapRoomBytes(neededBytes, heapLimitBytes() * WORKING_SPACE_FRACTION),
-  machineBytes: () => machineLimit() * (1 - RESERVED) - process.memoryUsage.rss(),
+  machineBytes: () => memoryLimitBytes() * (1 - RESERVED_MEMORY_FRACTION) - process.memoryUsage.rss(),
 };
 
 /**
  * Returns the container's memory limit, or else the machine's memory. Without a container limit, Node reports 0 or more
  * than the machine has.
  */
-function machineLimit(): number {
+function memoryLimitBytes(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   return constrained > 0 ? Math.min(constrained, os.totalmem()) : os.totalmem();
 }
 
 export class MemoryBudget {
   readonly #gauge: MemoryGauge;
-  #allowance: number;
+  #allowanceBytes: number;
   /**
    * Whether the last `take` failed for lack of memory. While this is true, callers must report freed data with `give`.
    */
   isShort = false;
 
   /** @param allowance bytes that can be taken before memory is first measured */
-  constructor(gauge: MemoryGauge = PROCESS, allowance = 0) {
+  constructor(gauge: MemoryGauge = PROCESS_GAUGE, allowance = 0) {
     this.#gauge = gauge;
-    this.#allowance = allowance;
+    this.#allowanceBytes = allowance;
   }
 
   /** Reserves `bytes` of memory, and returns whether that much was available. */
   take(bytes: number): boolean {
-    this.#allowance -= bytes;
-    return this.#allowance >= 0 || this.#measure(bytes);
+    this.#allowanceBytes -= bytes;
+    return this.#allowanceBytes >= 0 || this.#refillAllowance(bytes);
   }
 
   /** Call this after removing roughly `bytes` of data. */
   give(bytes: number): void {
-    if (this.isShort) noteReleased(bytes);
+    if (this.isShort) reportReleasedBytes(bytes);
   }
 
-  #measure(bytes: number): boolean {
-    const needed = bytes + MIN_ROOM_BYTES;
+  #refillAllowance(bytes: number): boolean {
+    const needed = bytes + MIN_FREE_BYTES;
     const room = Math.min(this.#gauge.heapBytes(needed), this.#gauge.machineBytes()) - needed;
     // Keep the allowance an integer, which V8 stores without allocating. -1 makes the next call query V8 again.
-    this.#allowance = room > 0 ? Math.floor(Math.min(room * ALLOWANCE, MAX_ALLOWANCE_BYTES)) : -1;
+    this.#allowanceBytes =
+      room > 0 ? Math.floor(Math.min(room * ALLOWANCE_FRACTION, MAX_ALLOWANCE_BYTES)) : -1;
     this.isShort = room <= 0;
     return room > 0;
   }
@@ -88,4 +89,4 @@ export class MemoryBudget {
  * Shared by all engines in the process, because they share its heap. The initial allowance avoids querying V8 until
  * there is some data, since loading `node:v8` takes longer than starting a small engine.
  */
-export const processMemoryBudget = new MemoryBudget(PROCESS, MAX_UNCHECKED_BYTES);
+export const processMemoryBudget = new MemoryBudget(PROCESS_GAUGE, MAX_UNCHECKED_BYTES);

@@ -7,19 +7,19 @@ import { process, v8, vm } from '../platform/node.ts';
 import { RealWorld } from '../world.ts';
 
 /** Fraction of the heap that is kept free. */
-const RESERVED = 1 / 4;
+const RESERVED_HEAP_FRACTION = 1 / 4;
 /**
  * Fraction of the old generation that may be used. V8 aborts with "Ineffective mark-compacts" when more than 80% of it
  * survives four slow collections in a row. With a small `--max-old-space-size`, that is less than RESERVED allows, because the heap limit
  * includes the young generation.
  */
-const OLD_USABLE = 0.77;
+const USABLE_OLD_SPACE_FRACTION = 0.77;
 
 /**
  * Fraction of V8's memory pages that is kept free, because V8 also aborts when it runs out of pages. Pages aren't
  * always full: with 90 kB strings, a third of their space is wasted.
  */
-const RESERVED_PAGES = 1 / 10;
+const RESERVED_PAGE_FRACTION = 1 / 10;
 /**
  * Measuring the free space inside V8's pages is slow, so it is skipped while the pages take up less than this fraction
  * of the heap limit.
@@ -48,17 +48,17 @@ function oldSpaceBytes(): number {
  * @param marginBytes how much to leave for others
  */
 export function heapRoomBytes(neededBytes = 0, marginBytes = 0): number {
-  const room = uncollectedRoom(marginBytes);
+  const room = heapRoomBytesWithoutGc(marginBytes);
   if (room > neededBytes || room + heapUsedBytes() <= neededBytes) return room;
-  return collector.collect() ? uncollectedRoom(marginBytes) : room;
+  return collector.collect() ? heapRoomBytesWithoutGc(marginBytes) : room;
 }
 
-function uncollectedRoom(marginBytes: number): number {
+function heapRoomBytesWithoutGc(marginBytes: number): number {
   const { heap_size_limit: size, used_heap_size: used, total_heap_size: pages } = v8.getHeapStatistics();
   const limit = Math.min(size, MAX_LIMIT_BYTES);
-  const room = limit * (1 - RESERVED) - used - marginBytes;
+  const room = limit * (1 - RESERVED_HEAP_FRACTION) - used - marginBytes;
   if (pages < Math.min(limit, OLD_SPACE_BYTES) * PAGE_CHECK_THRESHOLD)
-    return Math.min(room, OLD_SPACE_BYTES * OLD_USABLE - used);
+    return Math.min(room, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - used);
   let [oldPages, oldUsed] = [0, 0];
   for (const space of heapSpaces()) {
     const isYoung = YOUNG_SPACES.has(space.name);
@@ -66,9 +66,9 @@ function uncollectedRoom(marginBytes: number): number {
     oldPages += isYoung ? space.used : space.size;
     if (space.name !== 'new_space') oldUsed += space.used;
   }
-  const usedRoom = Math.min(room, OLD_SPACE_BYTES * OLD_USABLE - oldUsed);
+  const usedRoom = Math.min(room, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
   if (pages < limit * PAGE_CHECK_THRESHOLD) return usedRoom;
-  return Math.min(usedRoom, (limit - YOUNG_BYTES) * (1 - RESERVED_PAGES) - oldPages - marginBytes);
+  return Math.min(usedRoom, (limit - YOUNG_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - marginBytes);
 }
 
 /** Returns the maximum size of the heap. */
@@ -85,7 +85,7 @@ export function heapUsedBytes(): number {
  * A collection takes up to a second per GB of small live objects. After each one, wait three times its duration before
  * the next.
  */
-const PAUSE_RATIO = 3;
+const GC_COOLDOWN_RATIO = 3;
 /**
  * The pause between two garbage collections is skipped if the garbage created since the last one may have reached this
  * fraction of the heap limit.
@@ -96,9 +96,9 @@ const MIN_GARBAGE_FRACTION = 1 / 16;
 class Collector {
   readonly #world = new RealWorld();
   /** V8's function `gc`; null when it is not available. */
-  #collect: (() => void) | null | undefined;
-  #nextMs = 0;
-  #leftBytes = 0;
+  #gc: (() => void) | null | undefined;
+  #nextGcAtMs = 0;
+  #usedBytesAfterGc = 0;
   /** Bytes that callers have reported as garbage since the last collection. */
   releasedBytes = 0;
 
@@ -106,14 +106,14 @@ class Collector {
   collect(): boolean {
     const startMs = this.#world.monotonicMs();
     const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
-    const garbage = used - this.#leftBytes + this.releasedBytes;
-    if (startMs < this.#nextMs && garbage < limit * MIN_GARBAGE_FRACTION) return false;
-    if (this.#collect === undefined) this.#collect = findGcFunction();
-    if (this.#collect === null) return false;
-    this.#collect();
+    const garbage = used - this.#usedBytesAfterGc + this.releasedBytes;
+    if (startMs < this.#nextGcAtMs && garbage < limit * MIN_GARBAGE_FRACTION) return false;
+    if (this.#gc === undefined) this.#gc = findGcFunction();
+    if (this.#gc === null) return false;
+    this.#gc();
     const endMs = this.#world.monotonicMs();
-    this.#nextMs = endMs + PAUSE_RATIO * (endMs - startMs);
-    this.#leftBytes = heapUsedBytes();
+    this.#nextGcAtMs = endMs + GC_COOLDOWN_RATIO * (endMs - startMs);
+    this.#usedBytesAfterGc = heapUsedBytes();
     this.releasedBytes = 0;
     return true;
   }
@@ -140,7 +140,7 @@ export function heapSpaces(): readonly {
 }
 
 /** Reports that `bytes` of values became garbage. Once enough has built up, the next shortage triggers a collection. */
-export function noteReleased(bytes: number): void {
+export function reportReleasedBytes(bytes: number): void {
   collector.releasedBytes += bytes;
 }
 
@@ -164,7 +164,7 @@ export const MAX_UNCHECKED_BYTES = 2 ** 21;
 
 /** Returns how many bytes may be allocated between two heap checks: half of the reserve. */
 export function bytesBetweenChecks(): number {
-  return (heapLimitBytes() * RESERVED) / 2;
+  return (heapLimitBytes() * RESERVED_HEAP_FRACTION) / 2;
 }
 
 /** Call this before a single large allocation. @throws RangeError if the heap doesn't have enough space */

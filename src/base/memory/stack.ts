@@ -4,7 +4,7 @@
  */
 
 /** Bytes of stack that are guaranteed to be free after `checkStackRoom` returns. */
-export const STACK_ROOM = 2 ** 16;
+export const MIN_FREE_STACK_BYTES = 2 ** 16;
 
 /** Size of a local variable on the stack, in V8's interpreter. */
 const BYTES_PER_LOCAL = 8;
@@ -16,14 +16,14 @@ const PADDING_STATEMENTS = 200;
  * After this many stack checks (2 µs each), switch to `makeQuickCheck`, which takes 30 ms to build its function. Most
  * processes never make that many checks.
  */
-const CHECKS_BEFORE_SWITCH = 2 ** 14;
+const CHECKS_BEFORE_QUICK_CHECK = 2 ** 14;
 
 type Check = (never?: (...values: unknown[]) => void) => void;
 
 let check: Check | undefined;
-let checksLeft = CHECKS_BEFORE_SWITCH;
+let checksLeft = CHECKS_BEFORE_QUICK_CHECK;
 
-/** Checks that STACK_ROOM bytes of stack are free. @throws RangeError (V8's stack overflow error) if they aren't */
+/** Checks that MIN_FREE_STACK_BYTES bytes of stack are free. @throws RangeError (V8's stack overflow error) if they aren't */
 export function checkStackRoom(): void {
   check ??= makeCheck();
   if (checksLeft > 0 && --checksLeft === 0) check = makeQuickCheck();
@@ -31,12 +31,12 @@ export function checkStackRoom(): void {
 }
 
 /**
- * Builds a no-op function whose stack frame needs STACK_ROOM bytes, because it contains an unreached call with enough
+ * Builds a no-op function whose stack frame needs MIN_FREE_STACK_BYTES bytes, because it contains an unreached call with enough
  * arguments to fill them. V8 checks the stack on entry to a function, so calling it performs the check. It takes only 3
  * ms to build, but V8 doesn't optimise it until it has been called millions of times.
  */
 function makeCheck(): Check {
-  const values = '0,'.repeat(STACK_ROOM / BYTES_PER_LOCAL - 1);
+  const values = '0,'.repeat(MIN_FREE_STACK_BYTES / BYTES_PER_LOCAL - 1);
   return new Function('never', `if(never!==undefined)never(${values}0)`) as Check;
 }
 
@@ -49,7 +49,7 @@ function makeCheck(): Check {
  * deoptimise, so V8 reserves space for all the variables in optimised code too.
  */
 function makeQuickCheck(): Check {
-  const locals = Array.from({ length: STACK_ROOM / BYTES_PER_LOCAL }, (_, i) => `v${i}`);
+  const locals = Array.from({ length: MIN_FREE_STACK_BYTES / BYTES_PER_LOCAL }, (_, i) => `v${i}`);
   const bulk = locals.slice(0, PADDING_STATEMENTS).map((local, i) => `${local}=${locals[i + 1]};`);
   // V8 reserves space for every variable that is referenced, even in unreachable code.
   const text = `var ${locals};if(never!==undefined){${bulk.join('')}never(v0)}return;${locals.join(';')}`;

@@ -7,7 +7,7 @@ import { REPLY_TOO_LARGE } from '../error-reply.ts';
 import { heapRoomBytes, MAX_UNCHECKED_BYTES } from './heap.ts';
 
 /** Estimated heap sizes on a 64-bit machine, in bytes. The heap's reserve absorbs their error. */
-export const BYTES = {
+export const ESTIMATED_BYTES = {
   /** An element of an array that is created at its final size. */
   slot: 8,
   /** An element of an array that grows by `push`, which needs the old and the new storage at once. */
@@ -22,29 +22,29 @@ export const BYTES = {
   effect: 400,
 } as const;
 
-class WorkMeter {
+class AllocationMeter {
   #unmeasuredBytes = 0;
   #isExempt = false;
 
   /** @param isExempt whether the request comes from the AOF or a master. An estimate must not reject those. */
-  begin(isExempt: boolean): void {
+  beginRequest(isExempt: boolean): void {
     this.#unmeasuredBytes = 0;
     this.#isExempt = isExempt;
   }
 
   /** Returns whether there is room to allocate this many more bytes. */
-  fits(bytes: number): boolean {
+  tryReserve(bytes: number): boolean {
     this.#unmeasuredBytes += bytes;
     if (this.#unmeasuredBytes <= MAX_UNCHECKED_BYTES) return true;
     this.#unmeasuredBytes = 0;
     return this.#isExempt || heapRoomBytes(bytes) >= bytes;
   }
 
-  /** Like `fits`, for a command that hasn't changed any data yet. @throws ErrorReply if there is no room */
-  need(bytes: number): void {
-    if (!this.fits(bytes)) throw REPLY_TOO_LARGE;
+  /** Like `tryReserve`, for a command that hasn't changed any data yet. @throws ErrorReply if there is no room */
+  reserveOrThrow(bytes: number): void {
+    if (!this.tryReserve(bytes)) throw REPLY_TOO_LARGE;
   }
 }
 
 /** Shared by all engines in the process, because they share its heap. */
-export const workMeter = new WorkMeter();
+export const allocationMeter = new AllocationMeter();

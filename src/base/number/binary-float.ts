@@ -27,7 +27,7 @@ export const LONG_DOUBLE_FORMAT: FloatFormat = { bits: 64, minExponent: -16445, 
 /**
  * Every format overflows or underflows beyond this exponent (decimal or binary). Stopping here keeps the BigInts small.
  */
-const POWER_LIMIT = 40_000;
+const MAX_EXPONENT = 40_000;
 
 const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:e([+-]?\d+))?$/i;
 const HEX = /^([+-]?)0x([0-9a-f]*)\.?([0-9a-f]*)(?:p([+-]?\d+))?$/i;
@@ -47,7 +47,7 @@ export function parseBinaryFloat(text: string, format: FloatFormat): BinaryFloat
   const negative = parts[1] === '-';
   if (whole === 0n) return { negative, mantissa: 0n, exponent: 0 };
   const power = Number(parts[4] ?? 0) - fraction.length * (isHex ? 4 : 1);
-  if (power > POWER_LIMIT || power < -POWER_LIMIT) return undefined;
+  if (power > MAX_EXPONENT || power < -MAX_EXPONENT) return undefined;
   const rounded = isHex ? roundBinary(whole, power, false, format) : roundDecimal(whole, power, format);
   return rounded && rounded.mantissa !== 0n ? { negative, ...rounded } : undefined;
 }
@@ -79,21 +79,25 @@ export function roundBinary(
 ): Magnitude | undefined {
   const cut = Math.max(bitLength(whole) - format.bits, format.minExponent - exponent);
   if (cut <= 0)
-    return exponent > format.maxExponent ? fitLarge(whole, exponent, format) : { mantissa: whole, exponent };
+    return exponent > format.maxExponent
+      ? fitUnlessOverflow(whole, exponent, format)
+      : { mantissa: whole, exponent };
   const shift = BigInt(cut);
   let mantissa = whole >> shift;
   const rest = whole - (mantissa << shift);
   const half = 1n << (shift - 1n);
   if (rest > half || (rest === half && (sticky || (mantissa & 1n) === 1n))) mantissa += 1n;
   const rounded = exponent + cut;
-  return rounded < format.maxExponent ? { mantissa, exponent: rounded } : fitLarge(mantissa, rounded, format);
+  return rounded < format.maxExponent
+    ? { mantissa, exponent: rounded }
+    : fitUnlessOverflow(mantissa, rounded, format);
 }
 
 /**
  * Returns the given mantissa and exponent, or undefined if their value overflows the format. A value with a short
  * mantissa may still fit, even if its exponent exceeds the format's maximum.
  */
-function fitLarge(mantissa: bigint, exponent: number, format: FloatFormat): Magnitude | undefined {
+function fitUnlessOverflow(mantissa: bigint, exponent: number, format: FloatFormat): Magnitude | undefined {
   return bitLength(mantissa) + exponent > format.bits + format.maxExponent
     ? undefined
     : { mantissa, exponent };

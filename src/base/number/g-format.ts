@@ -6,17 +6,17 @@
  */
 
 /** Powers of ten that are exact as doubles. */
-export const POWERS = Array.from({ length: 23 }, (_, i) => Number(`1e${i}`));
+export const POWERS_OF_TEN = Array.from({ length: 23 }, (_, i) => Number(`1e${i}`));
 /**
  * The highest precision that the fast path supports. With more digits, the rounding error from scaling by a power of
  * ten would be too large.
  */
 const MAX_DIGITS = 14;
-const SMALLEST = 1e-8;
-const LARGEST = 1e21;
+const MIN_FAST_PATH_VALUE = 1e-8;
+const MAX_FAST_PATH_VALUE = 1e21;
 /** A fraction is split into two halves of this many digits, because V8 converts small integers to strings fastest. */
-export const HALF = 7;
-export const HALF_UNIT = 1e7;
+export const DIGITS_PER_HALF = 7;
+export const HALF_DIVISOR = 1e7;
 
 /**
  * Formats a number like C's `%g`, using the fast path.
@@ -32,53 +32,60 @@ export function formatGFast(value: number, precision: number): string | undefine
   if (digits === undefined) return undefined;
   const sign = value < 0 ? '-' : '';
   if (exponent < -4 || exponent >= precision) {
-    const unit = POWERS[precision - 1] as number;
+    const unit = POWERS_OF_TEN[precision - 1] as number;
     const first = Math.floor(digits / unit);
-    return `${sign}${first}${fraction(digits - first * unit, precision - 1)}${exponentText(exponent)}`;
+    return `${sign}${first}${formatFraction(digits - first * unit, precision - 1)}${formatExponent(exponent)}`;
   }
-  if (exponent < 0) return `${sign}0${fraction(digits, places)}`;
-  const unit = POWERS[places] as number;
+  if (exponent < 0) return `${sign}0${formatFraction(digits, places)}`;
+  const unit = POWERS_OF_TEN[places] as number;
   const whole = Math.floor(digits / unit);
-  return `${sign}${whole}${fraction(digits - whole * unit, places)}`;
+  return `${sign}${whole}${formatFraction(digits - whole * unit, places)}`;
 }
 
 /** Whether the fast path supports this magnitude and precision. */
 export function fitsFastPath(size: number, precision: number): boolean {
-  return precision >= 1 && precision <= MAX_DIGITS && size >= SMALLEST && size < LARGEST;
+  return (
+    precision >= 1 && precision <= MAX_DIGITS && size >= MIN_FAST_PATH_VALUE && size < MAX_FAST_PATH_VALUE
+  );
 }
 
 /** Returns the significant digits as an integer, or undefined if rounding errors could have changed them. */
 export function roundedDigits(size: number, places: number, precision: number): number | undefined {
-  const scaled = places >= 0 ? size * (POWERS[places] as number) : size / (POWERS[-places] as number);
+  const scaled =
+    places >= 0 ? size * (POWERS_OF_TEN[places] as number) : size / (POWERS_OF_TEN[-places] as number);
   const below = Math.floor(scaled);
   const rest = scaled - below;
   if (rest > 0.49 && rest < 0.51) return undefined;
   const digits = rest < 0.5 ? below : below + 1;
   // The logarithm is rounded too, so near a power of ten there may be one digit too many or too few.
-  const isRight = digits >= (POWERS[precision - 1] as number) && digits < (POWERS[precision] as number);
+  const isRight =
+    digits >= (POWERS_OF_TEN[precision - 1] as number) && digits < (POWERS_OF_TEN[precision] as number);
   return isRight ? digits : undefined;
 }
 
 /** Formats the decimal point and the digits after it, without trailing zeros. */
-function fraction(digits: number, places: number): string {
+function formatFraction(digits: number, places: number): string {
   if (digits === 0) return '';
   let text: string;
-  if (places > HALF) {
-    const high = Math.floor(digits / HALF_UNIT);
-    const low = digits - high * HALF_UNIT;
-    text = low === 0 ? padded(high, places - HALF) : padded(high, places - HALF) + padded(low, HALF);
-  } else text = padded(digits, places);
+  if (places > DIGITS_PER_HALF) {
+    const high = Math.floor(digits / HALF_DIVISOR);
+    const low = digits - high * HALF_DIVISOR;
+    text =
+      low === 0
+        ? padWithZeros(high, places - DIGITS_PER_HALF)
+        : padWithZeros(high, places - DIGITS_PER_HALF) + padWithZeros(low, DIGITS_PER_HALF);
+  } else text = padWithZeros(digits, places);
   let end = text.length;
   while (text.charCodeAt(end - 1) === 48) end--;
   return `.${end === text.length ? text : text.slice(0, end)}`;
 }
 
-function padded(digits: number, length: number): string {
+function padWithZeros(digits: number, length: number): string {
   const text = `${digits}`;
   return text.length < length ? text.padStart(length, '0') : text;
 }
 
-function exponentText(exponent: number): string {
+function formatExponent(exponent: number): string {
   const size = Math.abs(exponent);
   if (size < 10) return `${exponent < 0 ? 'e-0' : 'e+0'}${size}`;
   return `${exponent < 0 ? 'e-' : 'e+'}${size}`;

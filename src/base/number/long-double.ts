@@ -31,7 +31,7 @@ export function parseLongDouble(text: ByteString): LongDouble | undefined {
 export function addLongDouble(a: LongDouble, b: LongDouble): BinaryFloat | undefined {
   if (typeof a === 'string' || typeof b === 'string') return undefined;
   const exponent = Math.min(a.exponent, b.exponent);
-  const sum = signed(a, exponent) + signed(b, exponent);
+  const sum = alignedSignedMantissa(a, exponent) + alignedSignedMantissa(b, exponent);
   if (sum === 0n) return ZERO;
   const negative = sum < 0n;
   const rounded = roundBinary(negative ? -sum : sum, exponent, false, LONG_DOUBLE_FORMAT);
@@ -43,10 +43,10 @@ export function compareLongDoubles(a: LongDouble, b: LongDouble): number {
   if (typeof a === 'string' || typeof b === 'string')
     return a === b ? 0 : a === 'inf' || b === '-inf' ? 1 : -1;
   const exponent = Math.min(a.exponent, b.exponent);
-  return Math.sign(Number(signed(a, exponent) - signed(b, exponent)));
+  return Math.sign(Number(alignedSignedMantissa(a, exponent) - alignedSignedMantissa(b, exponent)));
 }
 
-function signed(value: BinaryFloat, exponent: number): bigint {
+function alignedSignedMantissa(value: BinaryFloat, exponent: number): bigint {
   const aligned = value.mantissa << BigInt(value.exponent - exponent);
   return value.negative ? -aligned : aligned;
 }
@@ -78,9 +78,9 @@ export type FloatSum =
 
 /**
  * Adds two numbers given as text, with the precision of INCRBYFLOAT.
- * @example addFloatTexts(bytes('10.5'), bytes('0.1')) // { kind: 'sum', text: '10.6' }
+ * @example addFloatStrings(bytes('10.5'), bytes('0.1')) // { kind: 'sum', text: '10.6' }
  */
-export function addFloatTexts(value: ByteString, increment: ByteString): FloatSum {
+export function addFloatStrings(value: ByteString, increment: ByteString): FloatSum {
   if (SMALL_INTEGER.test(value) && SMALL_INTEGER.test(increment)) {
     return { kind: 'sum', text: bytes(String(Number(value) + Number(increment))) };
   }

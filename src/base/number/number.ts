@@ -26,7 +26,7 @@ export function parseInt64(text: ByteString): number | bigint | undefined {
   let i = negative ? 1 : 0;
   if (i === length) return undefined;
   if (text.charCodeAt(i) === 48) return length === 1 ? 0 : undefined;
-  if (length - i > SAFE_DIGITS) return parseLong(text);
+  if (length - i > SAFE_DIGITS) return parseInt64Slow(text);
   let value = 0;
   for (; i < length; i++) {
     const digit = text.charCodeAt(i) - 48;
@@ -35,11 +35,11 @@ export function parseInt64(text: ByteString): number | bigint | undefined {
   }
   // Only the loop's last iteration can lose precision, and only if the value exceeds the safe range, so this check
   // catches it.
-  if (value > Number.MAX_SAFE_INTEGER) return parseLong(text);
+  if (value > Number.MAX_SAFE_INTEGER) return parseInt64Slow(text);
   return negative ? -value : value;
 }
 
-function parseLong(text: ByteString): number | bigint | undefined {
+function parseInt64Slow(text: ByteString): number | bigint | undefined {
   if (!/^-?[1-9][0-9]*$/.test(text)) return undefined;
   const value = Number(text);
   if (Number.isSafeInteger(value)) return value;
@@ -48,7 +48,9 @@ function parseLong(text: ByteString): number | bigint | undefined {
 }
 
 /** Powers of ten, up to the number of digits in a safe integer. */
-const POWERS = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16];
+const POWERS_OF_TEN = [
+  1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16,
+];
 
 /**
  * Parses a decimal with at most 16 digits and no exponent, in a third of the time that `Number` takes. Both the digits
@@ -69,7 +71,7 @@ function parseShortDecimal(text: ByteString): number | undefined {
     else return undefined;
   }
   if (digits === 0 || digits > SAFE_DIGITS || value > Number.MAX_SAFE_INTEGER) return undefined;
-  if (whole >= 0) value /= POWERS[digits - whole] as number;
+  if (whole >= 0) value /= POWERS_OF_TEN[digits - whole] as number;
   return sign === 45 ? -value : value;
 }
 
@@ -139,15 +141,15 @@ export function formatG(value: number, precision: number): ByteString {
     if (!Number.isInteger(value * 2 ** (precision + 4)))
       return bytes(trimZeros(value.toPrecision(precision), false));
   }
-  return bytes(generalFormat(value, Math.max(1, precision), false));
+  return bytes(formatGeneral(value, Math.max(1, precision), false));
 }
 
 /**
  * C's `%g` for a finite value; `keepZeros` is the `#` flag.
  * @param precision significant digits, 1 to 100
  */
-export function generalFormat(value: number, precision: number, keepZeros: boolean): string {
-  const text = exponentialFormat(value, precision - 1);
+export function formatGeneral(value: number, precision: number, keepZeros: boolean): string {
+  const text = formatExponential(value, precision - 1);
   const split = text.lastIndexOf('e');
   const exponent = Number(text.slice(split + 1));
   const mantissa = text.slice(0, split);
@@ -156,11 +158,12 @@ export function generalFormat(value: number, precision: number, keepZeros: boole
   }
   const negative = mantissa.charCodeAt(0) === 45;
   const digits = (negative ? mantissa.slice(1) : mantissa).replace('.', '');
-  const placed = exponent < 0 ? `0.${'0'.repeat(-exponent - 1)}${digits}` : placePoint(digits, exponent + 1);
+  const placed =
+    exponent < 0 ? `0.${'0'.repeat(-exponent - 1)}${digits}` : insertDecimalPoint(digits, exponent + 1);
   return (negative ? '-' : '') + trimZeros(withPoint(placed, keepZeros), keepZeros);
 }
 
-function placePoint(digits: string, at: number): string {
+function insertDecimalPoint(digits: string, at: number): string {
   return at >= digits.length ? digits : `${digits.slice(0, at)}.${digits.slice(at)}`;
 }
 
@@ -180,7 +183,7 @@ function trimZeros(text: string, keepZeros: boolean): string {
  * C's `%.{decimals}e` for a finite value: at least two digits of exponent, ties to even.
  * @param decimals 0 to 100
  */
-export function exponentialFormat(value: number, decimals: number): string {
+export function formatExponential(value: number, decimals: number): string {
   const text = value.toExponential(decimals);
   const split = text.lastIndexOf('e');
   const exponent = Number(text.slice(split + 1));
@@ -192,14 +195,14 @@ export function exponentialFormat(value: number, decimals: number): string {
 }
 
 /** From this value up, JS's toFixed uses exponential notation. All such doubles are integers. */
-const FIXED_LIMIT = 1e21;
+const TO_FIXED_LIMIT = 1e21;
 
 /**
  * Formats a finite value like C's `%.{decimals}f`: all digits are printed, and ties round to even.
  * @param decimals 0 to 100
  */
-export function fixedFormat(value: number, decimals: number): string {
-  if (Math.abs(value) >= FIXED_LIMIT) {
+export function formatFixed(value: number, decimals: number): string {
+  if (Math.abs(value) >= TO_FIXED_LIMIT) {
     return BigInt(value).toString() + (decimals === 0 ? '' : `.${'0'.repeat(decimals)}`);
   }
   let text = value.toFixed(decimals);

@@ -53,18 +53,18 @@ interface Decimal {
 }
 
 /** The number `fraction` × 2^`exponent`. */
-interface Scaled {
+interface DiyFp {
   readonly fraction: bigint;
   readonly exponent: number;
 }
 
 const HIDDEN_BIT = 1n << 52n;
 const EXPONENT_BIAS = 1075;
-const WORD = 64;
+const WORD_BITS = 64;
 const WORD_MASK = (1n << 64n) - 1n;
 /** Bounds for the binary exponent after scaling by a power of ten (alpha and gamma in the paper). */
-const MIN_SCALED = -60;
-const MAX_SCALED = -32;
+const MIN_SCALED_EXPONENT = -60;
+const MAX_SCALED_EXPONENT = -32;
 /** The table of powers of ten starts at 10^MIN_POWER, and its exponents increase by this step. */
 const POWER_STEP = 8;
 const MIN_POWER = -348;
@@ -75,16 +75,16 @@ function digitsOf(value: number): Decimal {
   // If the value is a power of two, the next smaller double is only half as far away as the next larger one.
   const shift = exact.fraction === HIDDEN_BIT ? 2 : 1;
   const below = (exact.fraction << BigInt(shift)) - 1n;
-  const power = powerFor(above.exponent);
+  const power = findScalingPower(above.exponent);
   const ten = powerOfTen(power);
   const scale = (fraction: bigint): bigint => (fraction * ten.fraction + (1n << 63n)) >> 64n;
   const high = scale(above.fraction) - 1n;
   const low = scale(below << BigInt(exact.exponent - shift - above.exponent)) + 1n;
   const range = { high, width: high - low, distance: high - scale(normalized(exact).fraction) };
-  return generateDigits(range, -(above.exponent + ten.exponent + WORD), -power);
+  return generateDigits(range, -(above.exponent + ten.exponent + WORD_BITS), -power);
 }
 
-function decompose(value: number): Scaled {
+function decompose(value: number): DiyFp {
   const view = new DataView(new ArrayBuffer(8));
   view.setFloat64(0, value);
   const bits = view.getBigUint64(0);
@@ -96,45 +96,45 @@ function decompose(value: number): Scaled {
 }
 
 /** Shifts the fraction so that it fills 64 bits, without changing the value. */
-function normalized({ fraction, exponent }: Scaled): Scaled {
-  const shift = WORD - sizeOf(fraction);
+function normalized({ fraction, exponent }: DiyFp): DiyFp {
+  const shift = WORD_BITS - bitLengthOf(fraction);
   return { fraction: fraction << BigInt(shift), exponent: exponent - shift };
 }
 
 /** Returns the bit length of a fraction, which is almost always 53 or 54. */
-function sizeOf(fraction: bigint): number {
+function bitLengthOf(fraction: bigint): number {
   if (fraction < HIDDEN_BIT) return fraction.toString(2).length;
   return fraction < HIDDEN_BIT * 2n ? 53 : 54;
 }
 
-/** Finds the power of ten that brings this binary exponent between MIN_SCALED and MAX_SCALED. */
-function powerFor(exponent: number): number {
+/** Finds the power of ten that brings this binary exponent between MIN_SCALED_EXPONENT and MAX_SCALED_EXPONENT. */
+function findScalingPower(exponent: number): number {
   const approximate = Math.trunc(-(exponent + 87) * Math.LOG10E * Math.LN2);
   let power = MIN_POWER + Math.trunc((approximate - MIN_POWER) / POWER_STEP) * POWER_STEP;
   for (;;) {
-    const scaled = exponent + exponentOf(power) + WORD;
-    if (scaled >= MIN_SCALED && scaled <= MAX_SCALED) return power;
-    power += scaled < MIN_SCALED ? POWER_STEP : -POWER_STEP;
+    const scaled = exponent + exponentOf(power) + WORD_BITS;
+    if (scaled >= MIN_SCALED_EXPONENT && scaled <= MAX_SCALED_EXPONENT) return power;
+    power += scaled < MIN_SCALED_EXPONENT ? POWER_STEP : -POWER_STEP;
   }
 }
 
 /** 10^`power`, rounded to 64 bits. */
-function powerOfTen(power: number): Scaled {
+function powerOfTen(power: number): DiyFp {
   const at = ((power - MIN_POWER) / POWER_STEP) * HEX_DIGITS;
   return {
-    fraction: BigInt(`0x${FRACTIONS_OF_POWERS.slice(at, at + HEX_DIGITS)}`),
+    fraction: BigInt(`0x${POWER_OF_TEN_FRACTIONS.slice(at, at + HEX_DIGITS)}`),
     exponent: exponentOf(power),
   };
 }
 
 /** Returns the binary exponent of 10^`power` when its fraction is normalised to 64 bits. */
 function exponentOf(power: number): number {
-  return Math.floor(power * Math.log2(10)) - (WORD - 1);
+  return Math.floor(power * Math.log2(10)) - (WORD_BITS - 1);
 }
 
 const HEX_DIGITS = 16;
 /** The top 64 bits of 10^-348, 10^-340 … 10^340, rounded, as 16 hex digits each. */
-const FRACTIONS_OF_POWERS = [
+const POWER_OF_TEN_FRACTIONS = [
   'fa8fd5a0081c0288baaee17fa23ebf768b16fb203055ac76cf42894a5dce35ea9a6bb0aa55653b2de61acf033d1a45df',
   'ab70fe17c79ac6caff77b1fcbebcdc4fbe5691ef416bd60c8dd01fad907ffc3cd3515c2831559a839d71ac8fada6c9b5',
   'ea9c227723ee8bcbaecc49914078536d823c12795db6ce57c21094364dfb56379096ea6f3848984fd77485cb25823ac7',
@@ -171,10 +171,10 @@ function generateDigits({ high, width, distance }: Range, point: number, lastPow
   let rest = high & (one - 1n);
   for (let count = 1; count <= whole.length; count++) {
     const power = whole.length - count;
-    const left = (BigInt(whole.slice(count) || '0') << bits) + rest;
-    if (left > width) continue;
+    const remainder = (BigInt(whole.slice(count) || '0') << bits) + rest;
+    if (remainder > width) continue;
     const digits = roundTowardValue(whole.slice(0, count), {
-      left,
+      remainder,
       width,
       distance,
       unit: (10n ** BigInt(power)) << bits,
@@ -188,13 +188,18 @@ function generateDigits({ high, width, distance }: Range, point: number, lastPow
     rest &= one - 1n;
     const scaledWidth = (width * scale) & WORD_MASK;
     if (rest >= scaledWidth) continue;
-    const terms = { left: rest, width: scaledWidth, distance: (distance * scale) & WORD_MASK, unit: one };
+    const terms = {
+      remainder: rest,
+      width: scaledWidth,
+      distance: (distance * scale) & WORD_MASK,
+      unit: one,
+    };
     return { digits: roundTowardValue(digits, terms), power: lastPower + power };
   }
 }
 
 interface Rounding {
-  readonly left: bigint;
+  readonly remainder: bigint;
   readonly width: bigint;
   readonly distance: bigint;
   /** The place value of the last digit. */
@@ -202,9 +207,9 @@ interface Rounding {
 }
 
 /** Decrements the last digit for as long as that brings the result closer to the exact value. */
-function roundTowardValue(digits: string, { left, width, distance, unit }: Rounding): string {
+function roundTowardValue(digits: string, { remainder, width, distance, unit }: Rounding): string {
   let last = Number(digits.at(-1));
-  for (let rest = left; rest < distance && width - rest >= unit; rest += unit) {
+  for (let rest = remainder; rest < distance && width - rest >= unit; rest += unit) {
     if (rest + unit >= distance && distance - rest <= rest + unit - distance) break;
     last--;
   }

@@ -1,10 +1,10 @@
 /** Writes numbers into a buffer digit by digit, which is faster than building a string and copying it. */
-import { fitsFastPath, HALF, HALF_UNIT, POWERS, roundedDigits } from './g-format.ts';
+import { DIGITS_PER_HALF, fitsFastPath, HALF_DIVISOR, POWERS_OF_TEN, roundedDigits } from './g-format.ts';
 
 /** Exclusive upper limit for the numbers that this file can write. */
-export const LARGEST_COUNT = 1e9;
+export const WRITABLE_VALUE_LIMIT = 1e9;
 /** Below this value, C's `%g` uses exponential notation. */
-const SMALLEST = 1e-4;
+const MIN_FIXED_NOTATION_VALUE = 1e-4;
 
 const MINUS = 45;
 const POINT = 46;
@@ -21,29 +21,30 @@ export function writeGFast(
   precision: number,
 ): number | undefined {
   const size = Math.abs(value);
-  if (!(size >= SMALLEST && size < LARGEST_COUNT && fitsFastPath(size, precision))) return undefined;
+  if (!(size >= MIN_FIXED_NOTATION_VALUE && size < WRITABLE_VALUE_LIMIT && fitsFastPath(size, precision)))
+    return undefined;
   const places = precision - 1 - Math.floor(Math.log10(size));
   const digits = places < 0 ? undefined : roundedDigits(size, places, precision);
   if (digits === undefined) return undefined;
   let end = start;
   if (value < 0) out[end++] = MINUS;
-  const unit = POWERS[places] as number;
+  const unit = POWERS_OF_TEN[places] as number;
   const whole = Math.floor(digits / unit);
-  end = writeCount(out, end, whole);
+  end = writeSmallInteger(out, end, whole);
   const rest = digits - whole * unit;
   if (rest === 0) return end;
   out[end++] = POINT;
-  const high = Math.floor(rest / HALF_UNIT);
-  const highPlaces = Math.max(0, places - HALF);
+  const high = Math.floor(rest / HALF_DIVISOR);
+  const highPlaces = Math.max(0, places - DIGITS_PER_HALF);
   writePadded(out, end, high, highPlaces);
-  writePadded(out, end + highPlaces, rest - high * HALF_UNIT, places - highPlaces);
+  writePadded(out, end + highPlaces, rest - high * HALF_DIVISOR, places - highPlaces);
   end += places;
   while (out[end - 1] === ZERO) end--;
   return end;
 }
 
 /** Writes a small non-negative integer, and returns the offset after it. */
-export function writeCount(out: Uint8Array, start: number, count: number): number {
+export function writeSmallInteger(out: Uint8Array, start: number, count: number): number {
   let length = 1;
   for (let unit = 10; unit <= count; unit *= 10) length++;
   writePadded(out, start, count, length);

@@ -8,7 +8,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { Buffer } from 'buffer/';
 
 /** Methods of Node's Buffer that the `buffer` package doesn't implement. */
-const MISSING = {
+const BUFFER_POLYFILLS = {
   latin1Slice(this: Buffer, start?: number, end?: number) {
     return this.toString('latin1', start, end);
   },
@@ -19,7 +19,7 @@ const MISSING = {
     return this.write(text, offset, length, 'latin1');
   },
 };
-Object.assign(Buffer.prototype, MISSING);
+Object.assign(Buffer.prototype, BUFFER_POLYFILLS);
 
 const DIGESTS = { sha1, sha256 };
 
@@ -57,10 +57,10 @@ export const crypto = {
 };
 
 /** Browsers don't report their memory, so pretend that there is always enough. */
-const UNKNOWN_BYTES = 2 ** 32;
-export const os = { totalmem: () => UNKNOWN_BYTES };
+const ASSUMED_MEMORY_BYTES = 2 ** 32;
+export const os = { totalmem: () => ASSUMED_MEMORY_BYTES };
 export const v8 = {
-  getHeapStatistics: () => ({ heap_size_limit: UNKNOWN_BYTES, used_heap_size: 0, total_heap_size: 0 }),
+  getHeapStatistics: () => ({ heap_size_limit: ASSUMED_MEMORY_BYTES, used_heap_size: 0, total_heap_size: 0 }),
   getHeapSpaceStatistics: () => [],
   setFlagsFromString: () => {},
 };

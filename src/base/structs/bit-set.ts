@@ -15,7 +15,7 @@ export function countBits(bytes: Uint8Array, first: number, last: number): numbe
   if (start === end) return popCount(byteOf(bytes, start) & head & tail);
   return (
     popCount(byteOf(bytes, start) & head) +
-    countBytes(bytes, start + 1, end) +
+    countBitsInBytes(bytes, start + 1, end) +
     popCount(byteOf(bytes, end) & tail)
   );
 }
@@ -59,12 +59,12 @@ function popCount(word: number): number {
   return Math.imul((quads + (quads >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-function countBytes(bytes: Uint8Array, start: number, end: number): number {
+function countBitsInBytes(bytes: Uint8Array, start: number, end: number): number {
   let count = 0;
   let at = start;
   for (; at < end && !isAligned(bytes, at); at++) count += popCount(byteOf(bytes, at));
   const words = wordsOf(bytes, at, end);
-  count += countWords(words);
+  count += countBitsInWords(words);
   for (at += words.length * WORD_BYTES; at < end; at++) count += popCount(byteOf(bytes, at));
   return count;
 }
@@ -73,7 +73,7 @@ function countBytes(bytes: Uint8Array, start: number, end: number): number {
  * Counts set bits with carry-save adders (Harley-Seal, Hacker's Delight 5-1). Only the carries into the fours column
  * need a population count, which is twice as fast as counting every word.
  */
-function countWords(words: Int32Array): number {
+function countBitsInWords(words: Int32Array): number {
   let [fours, twos, single, at] = [0, 0, 0, 0];
   for (const last = words.length - 4; at <= last; at += 4) {
     const [a, b] = [words[at] as number, words[at + 1] as number];
@@ -102,7 +102,7 @@ function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number
   const words = wordsOf(bytes, at, end);
   const full = filler === 0 ? 0 : -1;
   let same = 0;
-  while (same + 4 <= words.length && differences(words, same, full) === 0) same += 4;
+  while (same + 4 <= words.length && differingBits(words, same, full) === 0) same += 4;
   while (same < words.length && words[same] === full) same++;
   at += same * WORD_BYTES;
   while (at < end && bytes[at] === filler) at++;
@@ -110,7 +110,7 @@ function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number
 }
 
 /** Returns the bits in which any of the four words starting at `at` differs from `full`. */
-function differences(words: Int32Array, at: number, full: number): number {
+function differingBits(words: Int32Array, at: number, full: number): number {
   return (
     ((words[at] as number) ^ full) |
     ((words[at + 1] as number) ^ full) |

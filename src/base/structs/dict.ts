@@ -65,7 +65,7 @@ export class Dict<V> {
    * Adds an entry if the key is new, using a single lookup. Returns `~slot` (negative) for a new key. For an existing
    * key, returns its slot and changes nothing.
    */
-  enter(key: ByteString, value: V): number {
+  findOrInsert(key: ByteString, value: V): number {
     const slot = this.#table.findOrAdd(key);
     if (slot < 0) {
       if (this.#walk !== undefined) this.#walk.added(~slot);
@@ -101,12 +101,12 @@ export class Dict<V> {
   /**
    * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key.
    */
-  findAhead(keys: readonly ByteString[]): PrefetchedSlots {
+  prefetch(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findAhead(keys);
   }
 
-  /** Like `findAhead`, for keys that are about to be removed. */
-  findRemoved(keys: readonly ByteString[]): PrefetchedSlots {
+  /** Like `prefetch`, for keys that are about to be removed. */
+  prefetchForRemoval(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findRemoved(keys);
   }
 

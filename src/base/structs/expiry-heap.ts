@@ -42,7 +42,7 @@ export class ExpiryHeap {
     if (position === 0) {
       if (this.size === this.#slots.length) this.#resize(Math.max(MIN_CAPACITY, this.size * 2));
       this.#siftUp(this.size++, slot, atMs);
-    } else this.#put(position - 1, slot, atMs);
+    } else this.#insertAndSift(position - 1, slot, atMs);
   }
 
   /** Removes a slot's time. Returns false if it had none. */
@@ -53,7 +53,7 @@ export class ExpiryHeap {
     this.#positions[slot] = 0;
     const last = --this.size;
     if (position - 1 !== last)
-      this.#put(position - 1, this.#slots[last] as number, this.#atMs[last] as number);
+      this.#insertAndSift(position - 1, this.#slots[last] as number, this.#atMs[last] as number);
     if (last * 4 < this.#slots.length && this.#slots.length > MIN_CAPACITY)
       this.#resize(this.#slots.length >>> 1);
     return true;
@@ -111,7 +111,7 @@ export class ExpiryHeap {
   }
 
   /** Stores an entry at a free position, then moves it up or down to restore the heap order. */
-  #put(position: number, slot: number, atMs: number): void {
+  #insertAndSift(position: number, slot: number, atMs: number): void {
     if (position > 0 && atMs < (this.#atMs[(position - 1) >> 2] as number))
       this.#siftUp(position, slot, atMs);
     else this.#siftDown(position, slot, atMs);

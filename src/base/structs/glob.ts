@@ -141,7 +141,7 @@ function tokenAt(pattern: ByteString, at: number, nocase: boolean): Token {
   if (char === '?') return { accepts: accepts.fill(1), end: at + 1 };
   if (char === '[') return classAt(pattern, at + 1, nocase);
   const code = char === '\\' && at + 1 < pattern.length ? at + 1 : at;
-  accept(accepts, pattern.charCodeAt(code), nocase);
+  addByteToClass(accepts, pattern.charCodeAt(code), nocase);
   return { accepts, end: code + 1 };
 }
 
@@ -155,10 +155,10 @@ function classAt(pattern: ByteString, start: number, nocase: boolean): Token {
       accepts[pattern.charCodeAt(at + 1)] = 1;
       at += 2;
     } else if (pattern[at + 1] === '-' && at + 2 < pattern.length) {
-      acceptRange(accepts, pattern.charCodeAt(at), pattern.charCodeAt(at + 2), nocase);
+      addRangeToClass(accepts, pattern.charCodeAt(at), pattern.charCodeAt(at + 2), nocase);
       at += 3;
     } else {
-      accept(accepts, pattern.charCodeAt(at), nocase);
+      addByteToClass(accepts, pattern.charCodeAt(at), nocase);
       at += 1;
     }
   }
@@ -166,32 +166,32 @@ function classAt(pattern: ByteString, start: number, nocase: boolean): Token {
   return { accepts, end: Math.min(at + 1, pattern.length) };
 }
 
-function accept(accepts: ByteClass, code: number, nocase: boolean): void {
+function addByteToClass(accepts: ByteClass, code: number, nocase: boolean): void {
   accepts[code] = 1;
   if (!nocase) return;
-  const other = lower(code);
-  for (let same = 0; same < 128; same++) if (lower(same) === other) accepts[same] = 1;
+  const other = toLowerByte(code);
+  for (let same = 0; same < 128; same++) if (toLowerByte(same) === other) accepts[same] = 1;
 }
 
 /** Adds a range to a class. As in Redis, reversed bounds are swapped first, and only then lowercased. */
-function acceptRange(accepts: ByteClass, start: number, stop: number, nocase: boolean): void {
-  let low = Math.min(signed(start), signed(stop));
-  let high = Math.max(signed(start), signed(stop));
+function addRangeToClass(accepts: ByteClass, start: number, stop: number, nocase: boolean): void {
+  let low = Math.min(toSignedChar(start), toSignedChar(stop));
+  let high = Math.max(toSignedChar(start), toSignedChar(stop));
   if (nocase) {
-    low = lower(low);
-    high = lower(high);
+    low = toLowerByte(low);
+    high = toLowerByte(high);
   }
   for (let code = 0; code < 256; code++) {
-    const value = nocase ? lower(signed(code)) : signed(code);
+    const value = nocase ? toLowerByte(toSignedChar(code)) : toSignedChar(code);
     if (value >= low && value <= high) accepts[code] = 1;
   }
 }
 
 /** The byte as a signed C char. */
-function signed(code: number): number {
+function toSignedChar(code: number): number {
   return code < 128 ? code : code - 256;
 }
 
-function lower(code: number): number {
+function toLowerByte(code: number): number {
   return code >= 65 && code <= 90 ? code + 32 : code;
 }

@@ -62,7 +62,7 @@ export class KeySet {
   /**
    * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key.
    */
-  findAhead(keys: readonly ByteString[]): PrefetchedSlots {
+  prefetch(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findAhead(keys);
   }
 

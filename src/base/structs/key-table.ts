@@ -3,19 +3,26 @@
  * parallel arrays. Removing a key moves the last key into its slot.
  *
  * It uses open addressing without tombstones (see hash-table/cells.ts), so it doesn't degrade over time. Up to
- * LINEAR_LIMIT keys are searched linearly, without hashing. Large tables are rehashed incrementally, so no command
+ * MAX_LINEAR_SEARCH_KEYS keys are searched linearly, without hashing. Large tables are rehashed incrementally, so no command
  * stalls. Keys are stored as given, so they must not be sliced strings, which would keep their parent in memory;
  * src/embedded/wire ensures that.
  *
  * The `as number` casts on typed array reads are safe, because the index is always in bounds.
  */
 import type { ByteString } from '../bytes.ts';
-import { firstWithHash, insertEntry, probe, removeEntry, rename, slotsFor } from './hash-table/cells.ts';
+import {
+  firstWithHash,
+  insertEntry,
+  probe,
+  removeEntry,
+  renumberEntry,
+  slotsFor,
+} from './hash-table/cells.ts';
 import { type HashSeed, hashKey, processSeed, seedFrom } from './hash-table/hash.ts';
 import { PrefetchedSlots } from './hash-table/prefetch.ts';
 
 /** Up to this many keys are searched linearly. */
-const LINEAR_LIMIT = 8;
+const MAX_LINEAR_SEARCH_KEYS = 8;
 /** The minimum size of the hash table. */
 const MIN_CELLS = 32;
 /**
@@ -51,7 +58,7 @@ export class KeyTable {
    * The old hash cells during an incremental rehash. Slots in [`#migrated`, `#migrateEnd`) haven't been migrated yet, and
    * are still looked up here.
    */
-  #old: Int32Array | undefined = undefined;
+  #oldCells: Int32Array | undefined = undefined;
   #migrated = 0;
   #migrateEnd = 0;
   /** The current batch of prefetched keys. */
@@ -78,7 +85,7 @@ export class KeyTable {
 
   /** Sizes an empty table for `count` keys, so that it doesn't have to grow while they are added. */
   reserve(count: number): void {
-    if (this.size > 0 || count <= LINEAR_LIMIT) return;
+    if (this.size > 0 || count <= MAX_LINEAR_SEARCH_KEYS) return;
     let cellCount = MIN_CELLS;
     while (slotsFor(cellCount) < count) cellCount *= 2;
     this.#rehashAll(cellCount);
@@ -90,7 +97,7 @@ export class KeyTable {
       const slot = this.slotAhead(key);
       if (slot >= 0) return slot;
     }
-    return this.#cells.length === 0 ? this.#scan(key) : this.#probe(key, this.#hash(key));
+    return this.#cells.length === 0 ? this.#linearSearch(key) : this.#probe(key, this.#hash(key));
   }
 
   /** Returns a key's slot if it is the current key of the batch prefetched by `findAhead`, otherwise -1. */
@@ -113,7 +120,8 @@ export class KeyTable {
     const ahead = (this.#prefetched ??= new PrefetchedSlots());
     ahead.begin(keys);
     if (this.#cells.length !== 0) this.#findMany(keys, ahead);
-    else for (let at = 0; at < keys.length; at++) ahead.slots[at] = this.#scan(keys[at] as ByteString);
+    else
+      for (let at = 0; at < keys.length; at++) ahead.slots[at] = this.#linearSearch(keys[at] as ByteString);
     return ahead;
   }
 
@@ -155,7 +163,7 @@ export class KeyTable {
   /** Returns the slot of an existing key. If the key is new, adds it and returns `~slot`, which is negative. */
   findOrAdd(key: ByteString): number {
     if (this.#cells.length === 0) {
-      const slot = this.#scan(key);
+      const slot = this.#linearSearch(key);
       return slot >= 0 ? slot : ~this.add(key);
     }
     if (this.#prefetched !== undefined) {
@@ -178,7 +186,7 @@ export class KeyTable {
   addMany(added: readonly ByteString[]): number {
     const first = this.#keys.length;
     const end = first + added.length;
-    if (end > this.#hashes.length || this.#old !== undefined) return this.#addEach(added);
+    if (end > this.#hashes.length || this.#oldCells !== undefined) return this.#addEach(added);
     const cells = this.#cells;
     const keys = this.#keys;
     const hashes = this.#hashes;
@@ -237,7 +245,7 @@ export class KeyTable {
     this.#cells = NO_CELLS;
     this.#hashes = NO_CELLS;
     this.#keys = [];
-    this.#old = undefined;
+    this.#oldCells = undefined;
     this.#prefetched = undefined;
   }
 
@@ -260,7 +268,7 @@ export class KeyTable {
     copy.#cells = this.#cells.slice();
     copy.#hashes = this.#hashes.slice();
     copy.#keys = this.#keys.slice();
-    copy.#old = this.#old?.slice();
+    copy.#oldCells = this.#oldCells?.slice();
     copy.#migrated = this.#migrated;
     copy.#migrateEnd = this.#migrateEnd;
     return copy;
@@ -273,7 +281,7 @@ export class KeyTable {
   #addToSmallTable(key: ByteString): void {
     const keys = this.#keys;
     const slot = keys.length;
-    if (slot >= LINEAR_LIMIT) {
+    if (slot >= MAX_LINEAR_SEARCH_KEYS) {
       keys.push(key);
       this.#rehashAll(MIN_CELLS);
       return;
@@ -290,7 +298,7 @@ export class KeyTable {
     return added.length;
   }
 
-  #scan(key: ByteString): number {
+  #linearSearch(key: ByteString): number {
     const keys = this.#keys;
     for (let slot = 0; slot < keys.length; slot++) if (keys[slot] === key) return slot;
     return -1;
@@ -322,14 +330,14 @@ export class KeyTable {
 
   #probe(key: ByteString, hash: number): number {
     const slot = probe(this.#cells, this.#keys, key, hash);
-    if (slot >= 0 || this.#old === undefined) return slot;
-    return probe(this.#old, this.#keys, key, hash);
+    if (slot >= 0 || this.#oldCells === undefined) return slot;
+    return probe(this.#oldCells, this.#keys, key, hash);
   }
 
   /** Returns the cells that contain a slot's entry. During a rehash, these may be the old cells. */
   #cellsOf(slot: number): Int32Array {
-    if (this.#old === undefined || slot < this.#migrated || slot >= this.#migrateEnd) return this.#cells;
-    return this.#old;
+    if (this.#oldCells === undefined || slot < this.#migrated || slot >= this.#migrateEnd) return this.#cells;
+    return this.#oldCells;
   }
 
   /** Indexes the newly appended slot in the hash cells. */
@@ -337,7 +345,7 @@ export class KeyTable {
     if (slot >= this.#hashes.length) this.#resize(this.#cells.length * 2, slot);
     this.#hashes[slot] = hash;
     insertEntry(this.#cellsOf(slot), slot, hash);
-    if (this.#old !== undefined) this.#migrate(SLOTS_PER_REHASH_STEP);
+    if (this.#oldCells !== undefined) this.#migrate(SLOTS_PER_REHASH_STEP);
   }
 
   /** Removes `slot` from the hash cells, and renumbers the entry for `last` to `slot`. */
@@ -347,20 +355,20 @@ export class KeyTable {
     if (slot !== last) {
       const hash = this.#hashes[last] as number;
       const cellsOfLast = this.#cellsOf(last);
-      if (cells === cellsOfLast) rename(cells, last, hash, slot);
+      if (cells === cellsOfLast) renumberEntry(cells, last, hash, slot);
       else {
         removeEntry(cellsOfLast, last, this.#hashes);
         insertEntry(cells, slot, hash);
       }
       this.#hashes[slot] = hash;
     }
-    if (this.#old !== undefined) this.#migrate(SLOTS_PER_REHASH_STEP, last);
+    if (this.#oldCells !== undefined) this.#migrate(SLOTS_PER_REHASH_STEP, last);
   }
 
   #shrink(): void {
     const half = this.#cells.length >>> 1;
     if (half >= MIN_CELLS) this.#resize(half, this.#keys.length);
-    else if (this.#keys.length <= LINEAR_LIMIT >>> 1) {
+    else if (this.#keys.length <= MAX_LINEAR_SEARCH_KEYS >>> 1) {
       this.#cells = NO_CELLS;
       this.#hashes = NO_CELLS;
     }
@@ -374,7 +382,7 @@ export class KeyTable {
     const hashes = new Int32Array(slotsFor(cellCount));
     hashes.set(this.#hashes.subarray(0, size));
     this.#hashes = hashes;
-    this.#old = this.#cells;
+    this.#oldCells = this.#cells;
     this.#migrated = 0;
     this.#migrateEnd = size;
     this.#cells = new Int32Array(cellCount);
@@ -386,13 +394,13 @@ export class KeyTable {
    * in the old table, which is harmless: probing compares keys, and looks in the new table first.
    */
   #migrate(count: number, size = this.#keys.length): void {
-    if (this.#old === undefined) return;
+    if (this.#oldCells === undefined) return;
     const all = Math.min(this.#migrateEnd, size);
     const end = Math.min(this.#migrated + count, all);
     for (let slot = this.#migrated; slot < end; slot++)
       insertEntry(this.#cells, slot, this.#hashes[slot] as number);
     this.#migrated = end;
-    if (end >= all) this.#old = undefined;
+    if (end >= all) this.#oldCells = undefined;
   }
 
   /** Allocates new hash cells and rehashes all keys. */

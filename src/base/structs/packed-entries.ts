@@ -7,7 +7,7 @@
  * LEB128 varints.
  */
 import { type ByteString, EMPTY } from '../bytes.ts';
-import { textAt, writeLatin1 } from '../memory/latin1.ts';
+import { readLatin1, writeLatin1 } from '../memory/latin1.ts';
 import type { StreamId } from './stream-id.ts';
 
 /** A stream entry. `fields` is a flat array (field, value, field, value …), or undefined if the entry was deleted. */
@@ -20,9 +20,9 @@ export interface StreamEntry {
 export type StreamVisitor = (id: StreamId, fields: readonly ByteString[]) => unknown;
 
 const DELETED = 0;
-/** The entry stores only its values, and uses the shared field names in `#names`. */
-const SAME_NAMES = 1;
-const OWN_NAMES = 2;
+/** The entry stores only its values, and uses the shared field names in `#sharedFieldNames`. */
+const SHARED_FIELD_NAMES = 1;
+const INLINE_FIELD_NAMES = 2;
 
 const SIZE_BYTES = 2;
 const MAX_ENTRY_BYTES = 0xffff;
@@ -33,15 +33,15 @@ export class PackedEntries {
   readonly length: number;
   readonly first: StreamId;
   /** The shared field names, at the even indexes. The odd indexes are unused. */
-  readonly #names: readonly ByteString[];
+  readonly #sharedFieldNames: readonly ByteString[];
   readonly #bytes: Buffer;
   /** The cursor for reading and writing varints. */
-  #at = 0;
+  #offset = 0;
 
   private constructor(first: StreamId, length: number, names: readonly ByteString[], content: Buffer) {
     this.first = first;
     this.length = length;
-    this.#names = names;
+    this.#sharedFieldNames = names;
     this.#bytes = content;
   }
 
@@ -86,7 +86,7 @@ export class PackedEntries {
   lowerBound(id: StreamId): number {
     let start = 0;
     for (let index = 0; index < this.length; index++) {
-      this.#at = start + HEAD_BYTES;
+      this.#offset = start + HEAD_BYTES;
       const ms = (this.first.ms as number) + this.#readVarint();
       if (ms > id.ms || (ms === id.ms && this.#readVarint() >= id.seq)) return index;
       start += this.#sizeAt(start);
@@ -135,7 +135,7 @@ export class PackedEntries {
   clone(): PackedEntries {
     const content = Buffer.allocUnsafeSlow(this.#bytes.length);
     this.#bytes.copy(content);
-    return new PackedEntries(this.first, this.length, this.#names, content);
+    return new PackedEntries(this.first, this.length, this.#sharedFieldNames, content);
   }
 
   #visitAt(start: number, visitor: StreamVisitor): boolean {
@@ -154,7 +154,7 @@ export class PackedEntries {
   }
 
   #idAt(start: number): StreamId {
-    this.#at = start + HEAD_BYTES;
+    this.#offset = start + HEAD_BYTES;
     const ms = (this.first.ms as number) + this.#readVarint();
     return { ms, seq: this.#readVarint() };
   }
@@ -162,31 +162,32 @@ export class PackedEntries {
   #fieldsAt(start: number): readonly ByteString[] | undefined {
     const kind = this.#bytes[start + SIZE_BYTES];
     if (kind === DELETED) return undefined;
-    this.#at = start + HEAD_BYTES;
+    this.#offset = start + HEAD_BYTES;
     this.#readVarint();
     this.#readVarint();
-    const isSame = kind === SAME_NAMES;
-    const count = isSame ? this.#names.length : this.#readVarint();
+    const isSame = kind === SHARED_FIELD_NAMES;
+    const count = isSame ? this.#sharedFieldNames.length : this.#readVarint();
     const fields: ByteString[] = [];
     for (let i = 0; i < count; i++)
-      fields.push(isSame && i % 2 === 0 ? (this.#names[i] as ByteString) : this.#readString());
+      fields.push(isSame && i % 2 === 0 ? (this.#sharedFieldNames[i] as ByteString) : this.#readString());
     return fields;
   }
 
   #readString(): ByteString {
     const length = this.#readVarint();
-    const at = this.#at;
-    this.#at = at + length;
-    return textAt(this.#bytes, at, length);
+    const at = this.#offset;
+    this.#offset = at + length;
+    return readLatin1(this.#bytes, at, length);
   }
 
   #write({ id, fields }: StreamEntry, start: number, size: number): void {
     const content = this.#bytes;
-    const isSame = fields !== undefined && hasNames(fields, this.#names);
+    const isSame = fields !== undefined && haveSameFieldNames(fields, this.#sharedFieldNames);
     content[start] = size & 0xff;
     content[start + 1] = size >> 8;
-    content[start + SIZE_BYTES] = fields === undefined ? DELETED : isSame ? SAME_NAMES : OWN_NAMES;
-    this.#at = start + HEAD_BYTES;
+    content[start + SIZE_BYTES] =
+      fields === undefined ? DELETED : isSame ? SHARED_FIELD_NAMES : INLINE_FIELD_NAMES;
+    this.#offset = start + HEAD_BYTES;
     this.#writeVarint((id.ms as number) - (this.first.ms as number));
     this.#writeVarint(id.seq as number);
     if (fields === undefined) return;
@@ -194,24 +195,24 @@ export class PackedEntries {
     for (let i = isSame ? 1 : 0; i < fields.length; i += isSame ? 2 : 1) {
       const word = fields[i] as ByteString;
       this.#writeVarint(word.length);
-      writeLatin1(content, word, this.#at);
-      this.#at += word.length;
+      writeLatin1(content, word, this.#offset);
+      this.#offset += word.length;
     }
   }
 
   #writeVarint(value: number): void {
     let rest = value;
-    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) this.#bytes[this.#at++] = 0x80 | (rest % 0x80);
-    this.#bytes[this.#at++] = rest;
+    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) this.#bytes[this.#offset++] = 0x80 | (rest % 0x80);
+    this.#bytes[this.#offset++] = rest;
   }
 
   #readVarint(): number {
     const content = this.#bytes;
-    let value = content[this.#at++] as number;
+    let value = content[this.#offset++] as number;
     if (value < 0x80) return value;
     value -= 0x80;
     for (let unit = 0x80; ; unit *= 0x80) {
-      const byte = content[this.#at++] as number;
+      const byte = content[this.#offset++] as number;
       if (byte < 0x80) return value + byte * unit;
       value += (byte - 0x80) * unit;
     }
@@ -219,7 +220,7 @@ export class PackedEntries {
 }
 
 /** Whether two flat arrays (field, value, field, value …) have the same field names. */
-export function hasNames(fields: readonly ByteString[], names: readonly ByteString[]): boolean {
+export function haveSameFieldNames(fields: readonly ByteString[], names: readonly ByteString[]): boolean {
   if (names.length !== fields.length) return false;
   for (let at = 0; at < fields.length; at += 2) if (names[at] !== fields[at]) return false;
   return true;
@@ -232,18 +233,18 @@ function sizeOf(
   names: readonly ByteString[],
 ): number {
   if (typeof ms !== 'number' || typeof seq !== 'number' || ms < firstMs) return Number.POSITIVE_INFINITY;
-  const size = HEAD_BYTES + numberSize(ms - firstMs) + numberSize(seq);
+  const size = HEAD_BYTES + varintSize(ms - firstMs) + varintSize(seq);
   if (fields === undefined) return size;
-  const isSame = hasNames(fields, names);
-  let content = isSame ? 0 : numberSize(fields.length);
+  const isSame = haveSameFieldNames(fields, names);
+  let content = isSame ? 0 : varintSize(fields.length);
   for (let i = isSame ? 1 : 0; i < fields.length; i += isSame ? 2 : 1) {
     const { length } = fields[i] ?? EMPTY;
-    content += numberSize(length) + length;
+    content += varintSize(length) + length;
   }
   return size + content;
 }
 
-function numberSize(value: number): number {
+function varintSize(value: number): number {
   let size = 1;
   for (let rest = value; rest > 0x7f; rest = Math.floor(rest / 0x80)) size++;
   return size;

@@ -9,11 +9,11 @@ import {
   childFor,
   countOf,
   dropChildren,
+  emptyDoubleArray,
   insertInto,
   insertScore,
   lowerBound,
   MAX_NODE_SIZE,
-  noScores,
   RankedNode,
   rebalance,
   removeFrom,
@@ -27,7 +27,7 @@ import {
 export type RankedVisitor = (score: number, member: ByteString) => unknown;
 
 /** Entries per leaf when bulk loading sorted entries. This leaves space for later insertions. */
-const BULK_LEAF = 48;
+const BULK_LOAD_LEAF_SIZE = 48;
 
 /**
  * An ordered collection of (score, member) entries, with O(log n) lookup by rank, score or member.
@@ -187,7 +187,7 @@ export class RankedTree {
       this.range(from, to, (score, member) => {
         visit(score, member);
       });
-    this.#cut(this.#root, this.#height, from, to);
+    this.#removeRankRange(this.#root, this.#height, from, to);
     this.#size -= to - from;
     this.#collapseRoot();
     return to - from;
@@ -262,11 +262,11 @@ export class RankedTree {
     let node = this.#root;
     let rank = 0;
     for (let height = this.#height; height > 0; height--) {
-      const at = partition(node, 1, isBefore) - 1;
+      const at = partitionPoint(node, 1, isBefore) - 1;
       rank += sumOf(node.counts, at);
       node = node.children[at] as RankedNode;
     }
-    return rank + partition(node, 0, isBefore);
+    return rank + partitionPoint(node, 0, isBefore);
   }
 
   /** Inserts an entry into the subtree at `node`. If the node had to be split, returns its new right sibling. */
@@ -340,7 +340,7 @@ export class RankedTree {
    * Removes the ranks [from, to) from a subtree. Fully covered children are dropped, and the first and last are cut
    * recursively.
    */
-  #cut(node: RankedNode, height: number, from: number, to: number): void {
+  #removeRankRange(node: RankedNode, height: number, from: number, to: number): void {
     if (height === 0) {
       node.scores.splice(from, to - from);
       node.members.splice(from, to - from);
@@ -363,7 +363,7 @@ export class RankedTree {
         if (wholes++ === 0) firstWhole = at;
         continue;
       }
-      this.#cut(child, height - 1, start, stop);
+      this.#removeRankRange(child, height - 1, start, stop);
       node.counts[at] = count - (stop - start);
     }
     if (wholes > 0) dropChildren(node, firstWhole, firstWhole + wholes);
@@ -385,10 +385,10 @@ export class RankedTree {
   #build(scores: readonly number[], members: readonly ByteString[]): void {
     let level: RankedNode[] = [];
     let previous: RankedNode | undefined;
-    for (let from = 0; from < members.length; from += BULK_LEAF) {
+    for (let from = 0; from < members.length; from += BULK_LOAD_LEAF_SIZE) {
       const leaf = new RankedNode();
-      leaf.scores = noScores().concat(scores.slice(from, from + BULK_LEAF));
-      leaf.members = members.slice(from, from + BULK_LEAF);
+      leaf.scores = emptyDoubleArray().concat(scores.slice(from, from + BULK_LOAD_LEAF_SIZE));
+      leaf.members = members.slice(from, from + BULK_LOAD_LEAF_SIZE);
       leaf.previous = previous;
       if (previous !== undefined) previous.next = leaf;
       previous = leaf;
@@ -397,9 +397,9 @@ export class RankedTree {
     let height = 0;
     for (; level.length > 1; height++) {
       const above: RankedNode[] = [];
-      for (let from = 0; from < level.length; from += BULK_LEAF) {
+      for (let from = 0; from < level.length; from += BULK_LOAD_LEAF_SIZE) {
         const parent = new RankedNode();
-        for (const child of level.slice(from, from + BULK_LEAF)) {
+        for (const child of level.slice(from, from + BULK_LOAD_LEAF_SIZE)) {
           this.#insertChild(parent, parent.children.length, child, height);
         }
         above.push(parent);
@@ -422,7 +422,7 @@ function sumOf(counts: readonly number[], end: number): number {
 }
 
 /** Binary search: returns the first index at or after `from` for which `isBefore` is false. */
-function partition(
+function partitionPoint(
   node: RankedNode,
   from: number,
   isBefore: (node: RankedNode, at: number) => boolean,

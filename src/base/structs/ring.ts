@@ -65,7 +65,7 @@ export class Ring<T> {
     this.#head = (this.#head - 1) & (this.#cells.length - 1);
     this.#cells[this.#head] = value;
     this.#length++;
-    if (this.#walk !== undefined) this.#walk.pushedFront();
+    if (this.#walk !== undefined) this.#walk.afterPushFront();
   }
 
   popBack(): T | undefined {

@@ -1,12 +1,12 @@
 /**
  * StreamChunk: about a hundred consecutive entries of a StreamLog. They are stored as objects while the chunk grows,
  * and packed into one buffer once it is full. A deleted entry remains as a tombstone (an ID without fields) until the
- * whole chunk is deleted. `bytes` is the size that the chunk would have as a Redis listpack (listpack.c, t_stream.c).
+ * whole chunk is deleted. `listpackBytes` is the size that the chunk would have as a Redis listpack (listpack.c, t_stream.c).
  * That size decides when a new chunk starts, so approximate trimming, which drops whole chunks, removes the same
  * entries as Redis.
  */
 import { type ByteString, EMPTY } from '../bytes.ts';
-import { hasNames, PackedEntries, type StreamEntry, type StreamVisitor } from './packed-entries.ts';
+import { haveSameFieldNames, PackedEntries, type StreamEntry, type StreamVisitor } from './packed-entries.ts';
 import { compareStreamIds, type StreamId, type Uint64 } from './stream-id.ts';
 
 const NO_ENTRIES: StreamEntry[] = [];
@@ -16,7 +16,7 @@ export interface ChunkParts {
   readonly ms: readonly Uint64[];
   readonly seq: readonly Uint64[];
   readonly fields: readonly (readonly ByteString[] | undefined)[];
-  readonly names: readonly ByteString[];
+  readonly masterFields: readonly ByteString[];
   readonly bytes: number;
 }
 
@@ -24,7 +24,7 @@ export interface ChunkParts {
  * A full chunk is only packed into a buffer if it has at least this many entries. With fewer, the buffer's overhead
  * exceeds the memory saved.
  */
-const MIN_PACKED = 16;
+const MIN_ENTRIES_TO_PACK = 16;
 
 /** V8's heap overhead for a chunk, for an entry (excluding its fields), and for a packed chunk. */
 const CHUNK_BYTES = 200;
@@ -42,26 +42,26 @@ export class StreamChunk {
    * The first entry's fields (the master entry in Redis), of which only the names matter. In a listpack, later entries
    * with the same field names don't repeat them.
    */
-  #master: readonly ByteString[] = [];
-  live = 0;
+  #masterFields: readonly ByteString[] = [];
+  liveCount = 0;
   /** Whether a snapshot is reading this chunk, in which case it must not be modified. */
   isFrozen = false;
   /** The size that this chunk would have as a listpack, including its header and terminator. */
-  bytes = 0;
+  listpackBytes = 0;
 
   /** Creates a chunk from an RDB file or a DUMP payload. Deleted entries have undefined `fields`. */
-  static from({ ms, seq, fields, names, bytes }: ChunkParts): StreamChunk {
+  static from({ ms, seq, fields, masterFields, bytes }: ChunkParts): StreamChunk {
     const chunk = new StreamChunk();
     chunk.#entries = ms.map((half, at) => ({ id: { ms: half, seq: seq[at] as Uint64 }, fields: fields[at] }));
-    chunk.live = fields.reduce((count, each) => (each === undefined ? count : count + 1), 0);
-    chunk.#master = names.flatMap((name) => [name, EMPTY]);
-    chunk.bytes = bytes;
+    chunk.liveCount = fields.reduce((count, each) => (each === undefined ? count : count + 1), 0);
+    chunk.#masterFields = masterFields.flatMap((name) => [name, EMPTY]);
+    chunk.listpackBytes = bytes;
     return chunk;
   }
 
   /** The field names of the first entry, which later entries need not repeat in a listpack. */
   get names(): readonly ByteString[] {
-    return this.#master.filter((_, at) => at % 2 === 0);
+    return this.#masterFields.filter((_, at) => at % 2 === 0);
   }
 
   /** The number of entries, including tombstones. */
@@ -69,8 +69,8 @@ export class StreamChunk {
     return this.#packed === undefined ? this.#entries.length : this.#packed.length;
   }
 
-  get deleted(): number {
-    return this.length - this.live;
+  get deletedCount(): number {
+    return this.length - this.liveCount;
   }
 
   /** All entries, including tombstones. Don't modify them. */
@@ -101,19 +101,24 @@ export class StreamChunk {
       // Avoid `push`, which would allocate space for 17 elements. That matters to applications with many streams, most
       // of which are short.
       this.#entries = [entry];
-      this.#master = fields;
-      this.bytes = masterSize(fields);
+      this.#masterFields = fields;
+      this.listpackBytes = masterSize(fields);
     }
-    this.live++;
-    this.bytes += this.#entrySize(id, fields) + integerSize(this.live) - integerSize(this.live - 1);
+    this.liveCount++;
+    this.listpackBytes +=
+      this.#entrySize(id, fields) + integerSize(this.liveCount) - integerSize(this.liveCount - 1);
   }
 
   /** Deletes an entry, leaving a tombstone. Returns false if it was already deleted. */
   remove(at: number): boolean {
     if (!this.#removeAt(at)) return false;
-    const { live, deleted } = this;
-    this.live--;
-    this.bytes += integerSize(live - 1) + integerSize(deleted + 1) - integerSize(live) - integerSize(deleted);
+    const { liveCount, deletedCount } = this;
+    this.liveCount--;
+    this.listpackBytes +=
+      integerSize(liveCount - 1) +
+      integerSize(deletedCount + 1) -
+      integerSize(liveCount) -
+      integerSize(deletedCount);
     return true;
   }
 
@@ -148,21 +153,21 @@ export class StreamChunk {
    * Packs the entries to save memory. Call this once the chunk is full; appending still works, but unpacks it again.
    */
   pack(): void {
-    if (this.#packed !== undefined || this.#entries.length < MIN_PACKED) return;
-    const names = this.#master.map((word, at) => (at % 2 === 0 ? word : EMPTY));
+    if (this.#packed !== undefined || this.#entries.length < MIN_ENTRIES_TO_PACK) return;
+    const names = this.#masterFields.map((word, at) => (at % 2 === 0 ? word : EMPTY));
     this.#packed = PackedEntries.of(this.#entries, names);
     if (this.#packed === undefined) return;
     this.#entries = NO_ENTRIES;
-    this.#master = names;
+    this.#masterFields = names;
   }
 
   clone(): StreamChunk {
     const copy = new StreamChunk();
     copy.#entries = this.#entries.slice();
     copy.#packed = this.#packed?.clone();
-    copy.#master = this.#master;
-    copy.live = this.live;
-    copy.bytes = this.bytes;
+    copy.#masterFields = this.#masterFields;
+    copy.liveCount = this.liveCount;
+    copy.listpackBytes = this.listpackBytes;
     return copy;
   }
 
@@ -196,10 +201,12 @@ export class StreamChunk {
    */
   #entrySize(id: StreamId, fields: readonly ByteString[]): number {
     const pairs = fields.length / 2;
-    const isSame = hasNames(fields, this.#master);
+    const isSame = haveSameFieldNames(fields, this.#masterFields);
     const first = (this.#entries[0] as StreamEntry).id;
     let size =
-      integerSize(0) + integerSize(distance(id.ms, first.ms)) + integerSize(distance(id.seq, first.seq));
+      integerSize(0) +
+      integerSize(signedDifference(id.ms, first.ms)) +
+      integerSize(signedDifference(id.seq, first.seq));
     for (let at = 1; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
     if (isSame) return size + integerSize(pairs + 3);
     for (let at = 0; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
@@ -215,7 +222,7 @@ function masterSize(fields: readonly ByteString[]): number {
 }
 
 /** Returns the difference as a signed 64-bit integer, wrapping as in C. */
-function distance(to: Uint64, from: Uint64): Uint64 {
+function signedDifference(to: Uint64, from: Uint64): Uint64 {
   if (typeof to === 'number' && typeof from === 'number') return to - from;
   return BigInt.asIntN(64, BigInt(to) - BigInt(from));
 }

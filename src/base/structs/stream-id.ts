@@ -39,17 +39,17 @@ export function compareStreamIds(a: StreamId, b: StreamId): number {
 
 /** Returns the next higher ID, or undefined if `id` is the maximum. */
 export function nextStreamId(id: StreamId): StreamId | undefined {
-  if (id.seq !== MAX_UINT64) return { ms: id.ms, seq: plus(id.seq, 1n) };
-  return id.ms === MAX_UINT64 ? undefined : { ms: plus(id.ms, 1n), seq: 0 };
+  if (id.seq !== MAX_UINT64) return { ms: id.ms, seq: addUint64(id.seq, 1n) };
+  return id.ms === MAX_UINT64 ? undefined : { ms: addUint64(id.ms, 1n), seq: 0 };
 }
 
 /** Returns the next lower ID, or undefined if `id` is the minimum. */
 export function previousStreamId(id: StreamId): StreamId | undefined {
-  if (id.seq !== 0) return { ms: id.ms, seq: plus(id.seq, -1n) };
-  return id.ms === 0 ? undefined : { ms: plus(id.ms, -1n), seq: MAX_UINT64 };
+  if (id.seq !== 0) return { ms: id.ms, seq: addUint64(id.seq, -1n) };
+  return id.ms === 0 ? undefined : { ms: addUint64(id.ms, -1n), seq: MAX_UINT64 };
 }
 
-function plus(half: Uint64, step: bigint): Uint64 {
+function addUint64(half: Uint64, step: bigint): Uint64 {
   if (typeof half === 'number' && half < Number.MAX_SAFE_INTEGER) return half + Number(step);
   return canonicalUint64(BigInt(half) + step);
 }

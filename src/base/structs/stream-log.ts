@@ -62,7 +62,7 @@ export class StreamLog {
   static fromChunks(chunks: readonly StreamChunk[], limits?: StreamLimits): StreamLog {
     const log = new StreamLog(limits);
     log.#chunks = Ring.from(chunks);
-    for (const chunk of chunks) log.#size += chunk.live;
+    for (const chunk of chunks) log.#size += chunk.liveCount;
     return log;
   }
 
@@ -113,13 +113,13 @@ export class StreamLog {
       last?.pack();
       this.#chunks.pushBack(new StreamChunk());
     }
-    this.#writable(this.#chunks.length - 1).append(id, fields);
+    this.#writableChunk(this.#chunks.length - 1).append(id, fields);
     this.#size++;
   }
 
   /** Returns an entry's fields, or undefined if the entry doesn't exist. */
   get(id: StreamId): readonly ByteString[] | undefined {
-    const chunk = this.#chunks.get(this.#chunkOf(id));
+    const chunk = this.#chunks.get(this.#chunkIndexOf(id));
     if (chunk === undefined) return undefined;
     const at = chunk.lowerBound(id);
     return at < chunk.length && compareStreamIds(chunk.idAt(at), id) === 0 ? chunk.fieldsAt(at) : undefined;
@@ -131,14 +131,14 @@ export class StreamLog {
 
   /** Deletes an entry. Returns false if it didn't exist. */
   delete(id: StreamId): boolean {
-    const index = this.#chunkOf(id);
+    const index = this.#chunkIndexOf(id);
     const chunk = this.#chunks.get(index);
     if (chunk === undefined) return false;
     const at = chunk.lowerBound(id);
     if (at >= chunk.length || compareStreamIds(chunk.idAt(at), id) !== 0) return false;
-    const own = this.#writable(index);
+    const own = this.#writableChunk(index);
     if (!own.remove(at)) return false;
-    if (own.live === 0) this.#chunks.removeAt(index);
+    if (own.liveCount === 0) this.#chunks.removeAt(index);
     this.#size--;
     return true;
   }
@@ -165,20 +165,20 @@ export class StreamLog {
 
   /** Visits the entries from `from` to `to`, inclusive, in order. Don't modify the stream during the visit. */
   range(from: StreamId, to: StreamId, visit: StreamVisitor): void {
-    for (let index = Math.max(0, this.#chunkOf(from)); index < this.#chunks.length; index++) {
+    for (let index = Math.max(0, this.#chunkIndexOf(from)); index < this.#chunks.length; index++) {
       const chunk = this.#chunks.get(index) as StreamChunk;
       if (chunk.isAfter(to)) return;
       const start = chunk.lowerBound(from);
-      if (!chunk.visit(start, this.#endOf(chunk, to), visit)) return;
+      if (!chunk.visit(start, this.#upperBound(chunk, to), visit)) return;
     }
   }
 
   /** Like `range`, in reverse order. */
   rangeReverse(from: StreamId, to: StreamId, visit: StreamVisitor): void {
-    for (let index = this.#chunkOf(to); index >= 0; index--) {
+    for (let index = this.#chunkIndexOf(to); index >= 0; index--) {
       const chunk = this.#chunks.get(index) as StreamChunk;
       const start = chunk.lowerBound(from);
-      if (!chunk.visitBack(start, this.#endOf(chunk, to), visit)) return;
+      if (!chunk.visitBack(start, this.#upperBound(chunk, to), visit)) return;
       if (start > 0) return;
     }
   }
@@ -187,8 +187,8 @@ export class StreamLog {
   trimToLength(maxLength: number, options: TrimOptions = {}): number {
     return this.#trim(options, {
       isDone: () => this.#size <= maxLength,
-      isWhollyPast: (chunk) => this.#size - chunk.live >= maxLength,
-      endIn: (chunk) => chunk.length,
+      coversChunk: (chunk) => this.#size - chunk.liveCount >= maxLength,
+      firstKeptIndex: (chunk) => chunk.length,
     });
   }
 
@@ -198,8 +198,8 @@ export class StreamLog {
   trimBefore(minId: StreamId, options: TrimOptions = {}): number {
     return this.#trim(options, {
       isDone: () => false,
-      isWhollyPast: (chunk) => compareStreamIds(chunk.idAt(chunk.length - 1), minId) < 0,
-      endIn: (chunk) => chunk.lowerBound(minId),
+      coversChunk: (chunk) => compareStreamIds(chunk.idAt(chunk.length - 1), minId) < 0,
+      firstKeptIndex: (chunk) => chunk.lowerBound(minId),
     });
   }
 
@@ -223,14 +223,14 @@ export class StreamLog {
     let added = 0;
     for (const field of fields) added += field.length;
     const isBounded = maxChunkBytes > 0 && maxChunkBytes <= MAX_CHUNK_BYTES;
-    return chunk.bytes + added >= (isBounded ? maxChunkBytes : MAX_CHUNK_BYTES);
+    return chunk.listpackBytes + added >= (isBounded ? maxChunkBytes : MAX_CHUNK_BYTES);
   }
 
   /**
    * Returns the index of the only chunk that could contain `id`: the last one that starts at or before it, or -1 if
    * there is none. The last chunk is checked first, because most commands access the newest entries.
    */
-  #chunkOf(id: StreamId): number {
+  #chunkIndexOf(id: StreamId): number {
     const chunks = this.#chunks;
     const last = chunks.length - 1;
     if (last < 0 || !(chunks.get(last) as StreamChunk).isAfter(id)) return last;
@@ -245,13 +245,13 @@ export class StreamLog {
   }
 
   /** Returns the index just past the last entry whose ID is at most `to`. */
-  #endOf(chunk: StreamChunk, to: StreamId): number {
+  #upperBound(chunk: StreamChunk, to: StreamId): number {
     const at = chunk.lowerBound(to);
     return at < chunk.length && compareStreamIds(chunk.idAt(at), to) === 0 ? at + 1 : at;
   }
 
   /** Returns a chunk for writing, first replacing it with a copy if it is frozen. */
-  #writable(index: number): StreamChunk {
+  #writableChunk(index: number): StreamChunk {
     const chunk = this.#chunks.get(index) as StreamChunk;
     if (!chunk.isFrozen) return chunk;
     const copy = chunk.clone();
@@ -263,11 +263,11 @@ export class StreamLog {
     const before = this.#size;
     for (let index = 0; index < this.#chunks.length && !goal.isDone(); ) {
       const chunk = this.#chunks.get(index) as StreamChunk;
-      if (limit > 0 && before - this.#size + chunk.live > limit) break;
-      const isWhollyPast = goal.isWhollyPast(chunk);
+      if (limit > 0 && before - this.#size + chunk.liveCount > limit) break;
+      const isWhollyPast = goal.coversChunk(chunk);
       if (isWhollyPast && mayRemove === undefined) {
         this.#chunks.popFront();
-        this.#size -= chunk.live;
+        this.#size -= chunk.liveCount;
         continue;
       }
       if (approximate && mayRemove === undefined) break;
@@ -281,21 +281,21 @@ export class StreamLog {
 
   /** Removes entries from the start of one chunk. Returns whether the chunk has no entries left. */
   #trimWithin(index: number, goal: TrimGoal, mayRemove: TrimOptions['mayRemove']): boolean {
-    const chunk = this.#writable(index);
-    const end = goal.endIn(chunk);
+    const chunk = this.#writableChunk(index);
+    const end = goal.firstKeptIndex(chunk);
     for (let at = 0; at < end && !goal.isDone(); at++) {
       const isKept =
         mayRemove !== undefined && (chunk.fieldsAt(at) === undefined || !mayRemove(chunk.idAt(at)));
       if (!isKept && chunk.remove(at)) this.#size--;
     }
-    return chunk.live === 0;
+    return chunk.liveCount === 0;
   }
 }
 
 /** The point at which a trim stops: a length or an ID. */
 interface TrimGoal {
   readonly isDone: () => boolean;
-  readonly isWhollyPast: (chunk: StreamChunk) => boolean;
+  readonly coversChunk: (chunk: StreamChunk) => boolean;
   /** Returns the index of the first entry in the chunk that must stay. */
-  readonly endIn: (chunk: StreamChunk) => number;
+  readonly firstKeptIndex: (chunk: StreamChunk) => number;
 }

@@ -6,12 +6,12 @@
 import type { ByteString } from '../bytes.ts';
 
 /** The size of the pool. Must be a power of two. */
-const CELLS = 1024;
+const POOL_SIZE = 1024;
 /** Longer strings aren't interned, since they are rarely field names. */
 const MAX_INTERNED_LENGTH = 32;
 
 export class StringPool {
-  readonly #cells: (ByteString | undefined)[] = new Array(CELLS).fill(undefined);
+  readonly #cells: (ByteString | undefined)[] = new Array(POOL_SIZE).fill(undefined);
 
   /** Returns the pooled string equal to `value`, adding `value` to the pool if there is none. */
   share(value: ByteString): ByteString {
@@ -33,5 +33,5 @@ function cellOf(value: ByteString): number {
   const { length } = value;
   let hash = length;
   for (let i = 0; i < length; i++) hash = (Math.imul(hash, 31) + value.charCodeAt(i)) | 0;
-  return (hash ^ (hash >>> 10)) & (CELLS - 1);
+  return (hash ^ (hash >>> 10)) & (POOL_SIZE - 1);
 }

@@ -2,14 +2,14 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, extname, relative, resolve } from 'node:path';
 import { toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { isGenerated } from '../../script-tools/project/embedded/read-source-files.ts';
 import { ScriptCompiler } from '../../script-tools/script-module/compile.ts';
-import { DeclarationFiles, isInModule } from '../../script-tools/script-module/declaration-file.ts';
+import { DeclarationFiles, isEsmDirectory } from '../../script-tools/script-module/declaration-file.ts';
 import { type NamedModule, nameFunctions } from '../../script-tools/script-module/function-names.ts';
 import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
-import { digestIn, type ModuleKind, moduleText } from '../../script-tools/script-module/module-text.ts';
+import { digestIn, generateModule, type ModuleKind } from '../../script-tools/script-module/module-text.ts';
 import { fail } from '../terminal/output.ts';
 import { listInputs, readScripts, type Scripts } from './read-scripts.ts';
 import { watch } from './watch.ts';
@@ -22,7 +22,7 @@ export interface BundleOptions {
   readonly declarations?: boolean;
 }
 
-const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
+const MODULE_KIND_BY_EXTENSION: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
   ['.ts', 'types'],
   ['.mts', 'types'],
   ['.mjs', 'module'],
@@ -32,19 +32,19 @@ const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
 
 export async function bundle(paths: readonly string[], options: BundleOptions): Promise<void> {
   try {
-    const write = writerFor(paths, options);
+    const write = createOutputWriter(paths, options);
     const list = () => listInputs(paths, options.out);
     const build = async (files: readonly string[], onFile: (path: string) => void) =>
       write(await readScripts(files, onFile));
     if (options.watch) await watch({ list, build, output: options.out ?? 'the declaration files' });
     else await build(await list(), () => {});
   } catch (error) {
-    fail(reasonOf(error));
+    fail(describeSystemError(error));
   }
 }
 
 /** Validates the options, and returns the function that writes or checks the output. */
-function writerFor(
+function createOutputWriter(
   paths: readonly string[],
   options: BundleOptions,
 ): (scripts: Scripts) => Promise<void> | void {
@@ -70,17 +70,17 @@ function writerFor(
     const text =
       kind === 'lua'
         ? singleScriptSource(scripts)
-        : moduleText(compileAll(scripts, isOld), { kind, isStandalone: standalone });
+        : generateModule(compileAll(scripts, isOld), { kind, isStandalone: standalone });
     if (out === undefined) process.stdout.write(text);
-    else if (!check) await (found === text ? undefined : writeNew(out, text));
+    else if (!check) await (found === text ? undefined : writeOutputFile(out, text));
     else if (kind === 'lua' ? found !== text : !(isGenerated(found) && isSameModule(found, text)))
       throw stale(out);
   };
 }
 
 function kindOf(out: string): ModuleKind | 'lua' {
-  const ofJs = (): ModuleKind => (isInModule(dirname(resolve(out))) ? 'module' : 'commonjs');
-  const kind = extname(out) === '.js' ? ofJs() : KINDS.get(extname(out));
+  const ofJs = (): ModuleKind => (isEsmDirectory(dirname(resolve(out))) ? 'module' : 'commonjs');
+  const kind = extname(out) === '.js' ? ofJs() : MODULE_KIND_BY_EXTENSION.get(extname(out));
   if (kind === undefined)
     throw new Error(`cannot write ${out}: the extension must be .ts, .mts, .js, .mjs, .cjs or .lua`);
   return kind;
@@ -94,7 +94,7 @@ function compileAll(scripts: Scripts, skipsLibraries: boolean): readonly NamedMo
   const compiler = new ScriptCompiler('.');
   const skip = (file: string, error: unknown): void =>
     console.error(
-      `Warning: skipped the function library ${file}: ${reasonOf(error).replace(`${file}: `, '')}`,
+      `Warning: skipped the function library ${file}: ${describeSystemError(error).replace(`${file}: `, '')}`,
     );
   const compiled = [...scripts].flatMap(([file, script]) => {
     if (!isLibrary(script.text)) return [compiler.compile(file, script)];
@@ -125,12 +125,12 @@ function writeDeclarations(scripts: Scripts, stale: ((file: string) => Error) | 
   }
 }
 
-async function writeNew(out: string, text: string): Promise<void> {
+async function writeOutputFile(out: string, text: string): Promise<void> {
   try {
     await mkdir(dirname(out), { recursive: true });
     await writeFile(out, text);
   } catch (error) {
-    throw new Error(`cannot write ${out}: ${reasonOf(error)}`);
+    throw new Error(`cannot write ${out}: ${describeSystemError(error)}`);
   }
 }
 

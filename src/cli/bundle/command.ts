@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import { bundle } from './bundle.ts';
 
-export function addBundle(program: Command): void {
+export function addBundleCommand(program: Command): void {
   program
     .command('bundle')
     .summary('Generate typed JavaScript or TypeScript functions from scripts')

@@ -1,6 +1,6 @@
 /** Reads the scripts that `tidelock bundle` is given: Lua files with their includes, and scripts in source files. */
 import { normalize, relative } from 'node:path';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
@@ -13,19 +13,19 @@ import { assertFullyKnown, findEmbeddedScript, scriptsIn } from '../../script-to
 export type Scripts = ReadonlyMap<string, ExpandedScript>;
 
 /** Whether an argument names a script embedded in a source file, such as `src/limit.ts:TAKE`. */
-const isNamed = (argument: string): boolean => parseScriptSelector(argument)?.name !== undefined;
+const selectsNamedScript = (argument: string): boolean => parseScriptSelector(argument)?.name !== undefined;
 
 /** Expands directories and globs, and leaves out the output file. */
 export async function listInputs(
   paths: readonly string[],
   out: string | undefined,
 ): Promise<readonly string[]> {
-  const others = paths.filter((path) => !isNamed(path));
+  const others = paths.filter((path) => !selectsNamedScript(path));
   const found =
     paths.length > 0 && others.length === 0 ? [] : await findScripts(others.length === 0 ? ['.'] : others);
   // `./lua/a.lua` and `lua/a.lua` are one file.
   const files = new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')));
-  return [...files, ...paths.filter(isNamed)].filter(
+  return [...files, ...paths.filter(selectsNamedScript)].filter(
     (path) => out === undefined || relative(path, out) !== '',
   );
 }
@@ -41,7 +41,7 @@ export async function readScripts(
 ): Promise<Scripts> {
   const scripts = new Map<string, ExpandedScript>();
   const addEmbedded = (argument: string, script: EmbeddedScript): void => {
-    for (const { file } of script.pieces) onFile(file.path);
+    for (const { file } of script.fragments) onFile(file.path);
     scripts.set(argument, script);
   };
   for (const file of files) {
@@ -55,10 +55,11 @@ export async function readScripts(
       onFile(each);
       return readText(each, 'the script');
     });
-    if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
+    if (script.includeErrors.length > 0) throw new Error(script.includeErrors.join('\n'));
     scripts.set(file, script);
   }
-  for (const { included } of [...scripts.values()]) for (const part of included) scripts.delete(part);
+  for (const { includedFiles } of [...scripts.values()])
+    for (const part of includedFiles) scripts.delete(part);
   return scripts;
 }
 
@@ -70,13 +71,15 @@ function requireExactSource(script: EmbeddedScript): EmbeddedScript {
   try {
     return assertFullyKnown(isJavaScriptFile(script.file) ? script.exact() : checkLiteral(script));
   } catch (error) {
-    throw new Error(`${reasonOf(error)}. Pass such values in ARGV, or move the script to a .lua file.`);
+    throw new Error(
+      `${describeSystemError(error)}. Pass such values in ARGV, or move the script to a .lua file.`,
+    );
   }
 }
 
 /** Outside JavaScript and TypeScript, a script's text is only known exactly if it is a single string literal. */
 function checkLiteral(script: EmbeddedScript): EmbeddedScript {
-  if (script.pieces.length === 1) return script;
+  if (script.fragments.length === 1) return script;
   throw new Error(`${locationOf(script)}: the exact text of this script is only known at run time`);
 }
 

@@ -3,13 +3,13 @@
  * network drives, and loses a file that an editor saves by renaming.
  */
 import { statSync } from 'node:fs';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 
 const POLL_MS = 200;
 /** Searching for new files costs more than checking the known ones, so it is done on every fifth poll. */
 const POLLS_PER_SEARCH = 5;
 
-interface Watched {
+interface WatchOptions {
   /** Returns the input files. */
   list(): Promise<readonly string[]>;
   /** Writes the output, and calls `onFile` with each file that it depends on. */
@@ -18,7 +18,7 @@ interface Watched {
   readonly output: string;
 }
 
-function stateOf(path: string): string {
+function readFileStamp(path: string): string {
   const { mtimeMs, ctimeMs, size } = statSync(path, { throwIfNoEntry: false }) ?? {};
   return `${mtimeMs} ${ctimeMs} ${size}`;
 }
@@ -27,7 +27,7 @@ function stateOf(path: string): string {
  * Builds now and after every change, until the process is stopped. A failed build is reported, and watching goes on.
  * @throws Error if the paths are wrong from the start
  */
-export async function watch({ list, build, output }: Watched): Promise<never> {
+export async function watch({ list, build, output }: WatchOptions): Promise<never> {
   let files = await list();
   let built: readonly string[] | undefined;
   /** The state of each file from just before it was read, so that a change during a build isn't missed. */
@@ -35,14 +35,14 @@ export async function watch({ list, build, output }: Watched): Promise<never> {
   for (let polls = 1; ; polls++) {
     if (
       built?.join('\n') !== files.join('\n') ||
-      [...states].some(([path, state]) => stateOf(path) !== state)
+      [...states].some(([path, state]) => readFileStamp(path) !== state)
     ) {
       built = files;
       states.clear();
-      await build(files, (path) => void (states.has(path) || states.set(path, stateOf(path)))).then(
+      await build(files, (path) => void (states.has(path) || states.set(path, readFileStamp(path)))).then(
         () => console.error(`Updated ${output}. Watching for changes…`),
         (error: unknown) =>
-          console.error(`${reasonOf(error)}\nDid not update ${output}. Watching for changes…`),
+          console.error(`${describeSystemError(error)}\nDid not update ${output}. Watching for changes…`),
       );
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));

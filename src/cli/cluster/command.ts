@@ -5,7 +5,7 @@ import { type ClusterCommandOptions, serveCluster } from './serve-cluster.ts';
 
 const DEFAULT_PORT = 7000;
 
-export function addCluster(program: Command): void {
+export function addClusterCommand(program: Command): void {
   program
     .command('cluster')
     .summary('Start a Redis Cluster')

@@ -1,6 +1,6 @@
 /** `tidelock cluster`: runs a Redis Cluster in this process until a signal stops it or all its nodes have shut down. */
 
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { Cluster } from '../../embedded/topology/cluster.ts';
 
@@ -23,7 +23,9 @@ export async function serveCluster(options: ClusterCommandOptions): Promise<void
   }).catch((error: unknown) => {
     const isOfSystem = error instanceof Error && 'syscall' in error;
     throw isOfSystem
-      ? new Error(`cannot start the nodes on consecutive ports from ${host}:${port}: ${reasonOf(error)}`)
+      ? new Error(
+          `cannot start the nodes on consecutive ports from ${host}:${port}: ${describeSystemError(error)}`,
+        )
       : error;
   });
   for (const node of cluster.nodes) console.log(`${node.host}:${node.port} ${node.role} ${node.id}`);

@@ -1,19 +1,19 @@
 /** The `coverage` subcommand. Its options have the same names as in c8 and nyc. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { EXCLUDE, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
-import { cover } from './coverage.ts';
+import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { runWithCoverage } from './coverage.ts';
 
-const INCLUDE = ['**/*.lua', JAVASCRIPT_FILES];
+const DEFAULT_INCLUDE = ['**/*.lua', JAVASCRIPT_FILES];
 
 /** Parses a list option that can be repeated or comma-separated. Commas inside a glob's `{…}` don't separate. */
-const list =
+const createListParser =
   (defaults: readonly string[]) =>
   (text: string, previous: readonly string[]): readonly string[] => [
     ...(previous === defaults ? [] : previous),
     ...text.split(/,(?![^{]*\})/),
   ];
 
-function percent(text: string): number {
+function parsePercent(text: string): number {
   const value = Number(text);
   if (!(text.trim() !== '' && value >= 0 && value <= 100))
     throw new InvalidArgumentError('Expected a number from 0 to 100.');
@@ -23,17 +23,17 @@ function percent(text: string): number {
 const REPORTERS = ['text', 'lcov', 'json'];
 const DEFAULT_REPORTERS = ['text', 'lcov'];
 
-function reporters(text: string, previous: readonly string[]): readonly string[] {
-  const names = list(DEFAULT_REPORTERS)(text, previous);
+function parseReporters(text: string, previous: readonly string[]): readonly string[] {
+  const names = createListParser(DEFAULT_REPORTERS)(text, previous);
   if (!names.every((name) => REPORTERS.includes(name)))
     throw new InvalidArgumentError(`Expected one or more of ${REPORTERS.join(', ')}.`);
   return names;
 }
 
-const patterns = (flags: string, description: string, defaults: readonly string[]): Option =>
-  new Option(flags, description).argParser(list(defaults));
+const createPatternsOption = (flags: string, description: string, defaults: readonly string[]): Option =>
+  new Option(flags, description).argParser(createListParser(defaults));
 
-export function addCoverage(program: Command): void {
+export function addCoverageCommand(program: Command): void {
   program
     .command('coverage')
     .summary('Report which lines of your scripts the tests ran')
@@ -42,20 +42,20 @@ export function addCoverage(program: Command): void {
     )
     .argument('<command...>', 'the command to run, such as npm test')
     .addOption(
-      patterns('--include <patterns>', 'globs of the files to report', INCLUDE).default(
-        INCLUDE,
+      createPatternsOption('--include <patterns>', 'globs of the files to report', DEFAULT_INCLUDE).default(
+        DEFAULT_INCLUDE,
         '.lua files, and source files that contain scripts',
       ),
     )
     .addOption(
-      patterns('-x, --exclude <patterns>', 'globs of the files to skip', EXCLUDE).default(
-        EXCLUDE,
+      createPatternsOption('-x, --exclude <patterns>', 'globs of the files to skip', EXCLUDED_GLOBS).default(
+        EXCLUDED_GLOBS,
         'tests and build output',
       ),
     )
     .addOption(
       new Option('-r, --reporter <names>', `comma-separated report formats: ${REPORTERS.join(', ')}`)
-        .argParser(reporters)
+        .argParser(parseReporters)
         .default(DEFAULT_REPORTERS, DEFAULT_REPORTERS.join()),
     )
     .option('--root <directory>', 'project directory to search for scripts', '.')
@@ -64,9 +64,9 @@ export function addCoverage(program: Command): void {
       '--merge <file>',
       'the coverage-final.json that your command writes for JavaScript; the json report then contains both languages',
     )
-    .option('--lines <percent>', 'fail if line coverage is below this', percent)
-    .option('--functions <percent>', 'fail if function coverage is below this', percent)
-    .option('--branches <percent>', 'fail if branch coverage is below this', percent)
+    .option('--lines <percent>', 'fail if line coverage is below this', parsePercent)
+    .option('--functions <percent>', 'fail if function coverage is below this', parsePercent)
+    .option('--branches <percent>', 'fail if branch coverage is below this', parsePercent)
     .option('--check-coverage', 'same as --lines 90')
     .option('--per-file', 'apply the thresholds to each file instead of the total')
     .passThroughOptions()
@@ -79,5 +79,5 @@ Examples:
   # Fail if the tests run less than 80% of the lines in lua/
   npx tidelock coverage --include "lua/**" --lines 80 npm test`,
     )
-    .action((words, options) => cover(words, options));
+    .action((words, options) => runWithCoverage(words, options));
 }

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import {
@@ -13,14 +13,14 @@ import {
   type Metric,
   percentOf,
 } from '../../script-tools/coverage/file-coverage.ts';
-import { type IstanbulReport, withLua } from '../../script-tools/coverage/istanbul.ts';
+import { type IstanbulReport, mergeLuaCoverage } from '../../script-tools/coverage/istanbul.ts';
 import { coverageOfFiles } from '../../script-tools/coverage/project-coverage.ts';
-import { EXCLUDE, findFiles, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
-import { type FileOptions, type Project, projectReader } from '../../script-tools/project/project.ts';
+import { EXCLUDED_GLOBS, findFiles, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { createProjectReader, type FileOptions, type Project } from '../../script-tools/project/project.ts';
 import { findStaleModules } from '../../script-tools/script-module/generated-module.ts';
-import { NOTHING_RAN, runWithDirectory } from '../terminal/run-command.ts';
-import { lcovOf } from './lcov.ts';
-import { tableOf } from './table.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
+import { formatLcov } from './lcov.ts';
+import { formatTable } from './table.ts';
 
 interface CoverageOptions extends FileOptions {
   readonly reporter: readonly string[];
@@ -43,7 +43,7 @@ const DIRECTORY_VARIABLE: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
 /** c8's default for --check-coverage. */
 const DEFAULT_LINES_THRESHOLD = 90;
 
-const NO_FILE = 'Found no files that contain scripts. Check --root, --include and --exclude.';
+const NO_FILES_MESSAGE = 'Found no files that contain scripts. Check --root, --include and --exclude.';
 
 /**
  * Builds a warning about scripts that ran but match none of the user's files, which mostly come from packages. It gives
@@ -56,26 +56,29 @@ function describeUnmatched(unmatchedScripts: readonly string[]): string {
   return `${others} ran from outside these files, for example: ${code.trim()} …`;
 }
 
-export async function cover(command: readonly string[], options: CoverageOptions): Promise<void> {
+export async function runWithCoverage(command: readonly string[], options: CoverageOptions): Promise<void> {
   if (command[0]?.endsWith('.lua') === true)
     throw new Error(
       `${command[0]} is a script, not a command: pass a command that runs it, such as npm test. If it came from a glob, put the glob in quotes`,
     );
   if (!existsSync(options.root)) throw new Error(`the --root directory ${options.root} does not exist`);
-  const running = runWithDirectory<ScriptCoverage>(command, DIRECTORY_VARIABLE);
+  const running = runAndCollectFiles<ScriptCoverage>(command, DIRECTORY_VARIABLE);
   // Reading a large project takes seconds, so do it while the command runs.
-  const project = projectReader(options);
+  const project = createProjectReader(options);
   project();
   const { written: scripts, code } = await running;
   process.exitCode = code;
-  if (scripts.length === 0) console.error(NOTHING_RAN);
+  if (scripts.length === 0) console.error(NOTHING_RAN_MESSAGE);
   // The command failed before it ran any script, so a report would be meaningless.
   if (scripts.length === 0 && code !== 0) return;
   const root = resolve(options.root);
   const { files, strangers: unmatchedScripts } = coverageOfFiles(scripts, project(), console.error);
-  if (files.length === 0) console.error(NO_FILE);
-  report(files, project(), options);
-  for (const stale of findStaleModules(findFiles([JAVASCRIPT_FILES], { root, exclude: EXCLUDE }), root))
+  if (files.length === 0) console.error(NO_FILES_MESSAGE);
+  writeReports(files, project(), options);
+  for (const stale of findStaleModules(
+    findFiles([JAVASCRIPT_FILES], { root, exclude: EXCLUDED_GLOBS }),
+    root,
+  ))
     console.error(stale);
   if (unmatchedScripts.length > 0) console.error(describeUnmatched(unmatchedScripts));
   const failures = listMissedThresholds(files, options);
@@ -83,20 +86,22 @@ export async function cover(command: readonly string[], options: CoverageOptions
   if (failures.length > 0) process.exitCode ||= 1;
 }
 
-function report(
+function writeReports(
   files: readonly FileCoverage[],
   project: Project,
   { reporter, reportsDir, root, merge }: CoverageOptions,
 ): void {
   if (reporter.includes('text') && files.length > 0)
-    process.stdout.write(tableOf(files, { isColoured: process.stdout.isTTY && !process.env.NO_COLOR }));
+    process.stdout.write(formatTable(files, { isColoured: process.stdout.isTTY && !process.env.NO_COLOR }));
   const written: readonly (readonly [string, string, () => string])[] = [
-    ['lcov', 'lcov.info', () => lcovOf(files)],
+    ['lcov', 'lcov.info', () => formatLcov(files)],
     [
       'json',
       'coverage-final.json',
       () =>
-        JSON.stringify(withLua(readReport(merge), files, { root: resolve(root), scripts: project.scripts })),
+        JSON.stringify(
+          mergeLuaCoverage(readReport(merge), files, { root: resolve(root), scripts: project.scripts }),
+        ),
     ],
   ];
   for (const [name, file, text] of written) {
@@ -113,7 +118,7 @@ function readReport(file: string | undefined): IstanbulReport {
     throw new Error("it is not in Istanbul's format");
   } catch (error) {
     throw new Error(
-      `cannot merge ${file}: ${reasonOf(error)}. Make your command write it, for example with c8 --reporter json`,
+      `cannot merge ${file}: ${describeSystemError(error)}. Make your command write it, for example with c8 --reporter json`,
     );
   }
 }

@@ -4,13 +4,13 @@ import type { BranchHits } from '../../embedded/scripting/coverage/branch.ts';
 import type { FunctionHits } from '../../embedded/scripting/coverage/script-coverage.ts';
 import { countCoverage, type FileCoverage } from '../../script-tools/coverage/file-coverage.ts';
 
-export function lcovOf(files: readonly FileCoverage[]): string {
-  return files.map(recordOf).join('');
+export function formatLcov(files: readonly FileCoverage[]): string {
+  return files.map(formatRecord).join('');
 }
 
-function recordOf(file: FileCoverage): string {
+function formatRecord(file: FileCoverage): string {
   const { path } = file;
-  const functions = distinctlyNamed(file.functions);
+  const functions = withUniqueNames(file.functions);
   const lines = withFunctionLines(file);
   const count = (measure: 'functions' | 'branches', found: string, hit: string): string[] => {
     const { total, covered } = countCoverage([file], measure);
@@ -25,7 +25,7 @@ function recordOf(file: FileCoverage): string {
     ...lines.map(([line, hits]) => `DA:${line},${hits}`),
     `LF:${lines.length}`,
     `LH:${lines.filter(([, hits]) => hits > 0).length}`,
-    ...placedBranches(file).flatMap(({ line, hits }, block) =>
+    ...branchesForLcov(file).flatMap(({ line, hits }, block) =>
       hits.map((taken, i) => `BRDA:${line},${block},${i},${taken}`),
     ),
     ...count('branches', 'BRF', 'BRH'),
@@ -48,7 +48,7 @@ function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['li
  * lcov requires every executed line with branches to have at least one branch that was taken. So when a condition spans
  * several lines, branches that were never evaluated are moved up to the nearest line that has a taken branch.
  */
-function placedBranches({ lines, branches }: FileCoverage): readonly BranchHits[] {
+function branchesForLcov({ lines, branches }: FileCoverage): readonly BranchHits[] {
   const run = new Set(lines.flatMap(([line, hits]) => (hits > 0 ? [line] : [])));
   const reached = new Set(branches.flatMap(({ line, hits }) => (hits[0] + hits[1] > 0 ? [line] : [])));
   let last: number | undefined;
@@ -59,7 +59,7 @@ function placedBranches({ lines, branches }: FileCoverage): readonly BranchHits[
 }
 
 /** Makes function names unique, because lcov identifies a file's functions by name. */
-function distinctlyNamed(functions: readonly FunctionHits[]): readonly FunctionHits[] {
+function withUniqueNames(functions: readonly FunctionHits[]): readonly FunctionHits[] {
   const seen = new Set<string>();
   return functions.map((each, i) => {
     const name = seen.has(each.name) || each.name === '(anonymous)' ? `${each.name}_${i}` : each.name;

@@ -8,7 +8,7 @@ const [LOW, HIGH] = [50, 80];
 const [RED, YELLOW, GREEN] = [31, 33, 32];
 
 /** Formats the table in the style of Istanbul's text reporter. */
-export function tableOf(
+export function formatTable(
   files: readonly FileCoverage[],
   { isColoured }: { readonly isColoured: boolean },
 ): string {

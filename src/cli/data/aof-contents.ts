@@ -10,7 +10,7 @@ import {
   isAofFile,
   loadAof,
 } from '../../embedded/persistence/aof/load-aof.ts';
-import { runLater } from '../../embedded/persistence/disk/operation.ts';
+import { runProcedureAsync } from '../../embedded/persistence/disk/operation.ts';
 import type { LoadReport } from '../../embedded/persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../embedded/persistence/load/dropped-data.ts';
 import type { ReadOptions } from '../../embedded/persistence/load/rdb-input.ts';
@@ -18,11 +18,11 @@ import { DatasetWriter } from '../../embedded/persistence/snapshot/dataset-write
 import { RdbParser, type RdbVisitor } from '../../embedded/rdb/file/file-parser.ts';
 
 /** An AOF doesn't say how many databases its server had, so replay it with more than any usual configuration has. */
-const DATABASES = 1024;
+const REPLAY_DATABASE_COUNT = 1024;
 
 /** Creates an engine into which any AOF can be replayed. */
-export function replayEngine(): Engine {
-  return new Engine({ databases: DATABASES });
+export function createReplayEngine(): Engine {
+  return new Engine({ databases: REPLAY_DATABASE_COUNT });
 }
 
 /** Prints a warning for everything that a load left out. */
@@ -41,7 +41,7 @@ export async function readAof(
   visitor: RdbVisitor,
   options: Pick<ReadOptions, 'onProgress'>,
 ): Promise<RdbParser> {
-  const engine = replayEngine();
+  const engine = createReplayEngine();
   const { core } = engine;
   try {
     warnOfLosses(await loadAofInto(core, path, options));
@@ -65,8 +65,8 @@ export async function loadAofInto(
   path: string,
   options: Pick<ReadOptions, 'onProgress'>,
 ): Promise<AofReport> {
-  const files = statSync(path).isDirectory() ? await AofDirectory.in(path).files() : { paths: [path] };
-  return replayInto(core, { ...files, repair: `tidelock check --fix ${path}` }, options);
+  const files = statSync(path).isDirectory() ? await AofDirectory.findIn(path).files() : { paths: [path] };
+  return replayInto(core, { ...files, repairCommand: `tidelock check --fix ${path}` }, options);
 }
 
 /** @throws LogFileError or RdbFileError */
@@ -76,7 +76,7 @@ export async function replayInto(
   options: Pick<ReadOptions, 'onProgress'> = {},
 ): Promise<AofReport> {
   core.keyspace.isLoading = true;
-  const report = await runLater(loadAof(core, files, { ...options, skipModules: true }));
+  const report = await runProcedureAsync(loadAof(core, files, { ...options, skipModules: true }));
   core.keyspace.isLoading = false;
   return report;
 }

@@ -3,13 +3,13 @@ import { connect as dial, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as dialSecurely } from 'node:tls';
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { ReplyDecoder } from '../../embedded/wire/reply-decoder.ts';
 import { encodeRequest } from '../../embedded/wire/request.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
 import type { ServerUrl } from './server-url.ts';
 
-export interface Remote {
+export interface RemoteConnection {
   /** @throws Error if the connection closes before the reply arrives */
   call(argv: readonly ByteString[]): Promise<Reply>;
   /** Like `call`, for a pipeline of requests. */
@@ -18,7 +18,7 @@ export interface Remote {
    * Sends a request such as MONITOR, and passes every reply that follows to `onReply`. Resolves when the connection
    * closes.
    */
-  follow(argv: readonly ByteString[], onReply: (reply: Reply) => void): Promise<void>;
+  streamReplies(argv: readonly ByteString[], onReply: (reply: Reply) => void): Promise<void>;
   isOpen(): boolean;
   onClose(listener: () => void): void;
   close(): void;
@@ -38,13 +38,17 @@ export interface TlsOptions {
  * @param signal closes the connection when aborted
  * @throws Error that says why the connection failed
  */
-export async function connect(url: ServerUrl, options: TlsOptions, signal?: AbortSignal): Promise<Remote> {
-  const socket = await open(url, options, signal);
-  const callAll = callOver(socket);
-  const remote: Remote = {
+export async function connect(
+  url: ServerUrl,
+  options: TlsOptions,
+  signal?: AbortSignal,
+): Promise<RemoteConnection> {
+  const socket = await openSocket(url, options, signal);
+  const callAll = createPipelineCaller(socket);
+  const remote: RemoteConnection = {
     call: async (argv) => (await callAll([argv]))[0] as Reply,
     callAll,
-    follow: (argv, onReply) => followOver(socket, argv, onReply),
+    streamReplies: (argv, onReply) => streamSocketReplies(socket, argv, onReply),
     isOpen: () => socket.writable,
     onClose: (listener) => socket.once('close', listener),
     close: () => socket.destroy(),
@@ -58,22 +62,22 @@ export async function connect(url: ServerUrl, options: TlsOptions, signal?: Abor
   }
 }
 
-async function open(
-  { address, isTls, shown }: ServerUrl,
+async function openSocket(
+  { address, isTls, displayAddress }: ServerUrl,
   options: TlsOptions,
   signal?: AbortSignal,
 ): Promise<Socket> {
-  const socket = isTls ? dialSecurely({ ...address, ...(await secureContext(options)) }) : dial(address);
+  const socket = isTls ? dialSecurely({ ...address, ...(await loadTlsOptions(options)) }) : dial(address);
   signal?.addEventListener('abort', () => socket.destroy(new Error('timed out')));
   return new Promise((resolve, reject) => {
     socket.on('error', (error) =>
-      reject(new Error(`cannot connect to ${shown}: ${describeConnectError(error)}`)),
+      reject(new Error(`cannot connect to ${displayAddress}: ${describeConnectError(error)}`)),
     );
     socket.once(isTls ? 'secureConnect' : 'connect', () => resolve(socket));
   });
 }
 
-async function secureContext({ cacert, cert, key, sni, insecure }: TlsOptions): Promise<ConnectionOptions> {
+async function loadTlsOptions({ cacert, cert, key, sni, insecure }: TlsOptions): Promise<ConnectionOptions> {
   const read = (file: string, what: string) => readText(file, what);
   return {
     ...(cacert !== undefined && { ca: await read(cacert, 'the CA certificate') }),
@@ -96,21 +100,24 @@ const CERTIFICATE_ADVICE: Readonly<Record<string, string>> = {
 
 function describeConnectError(error: Error): string {
   const advice = CERTIFICATE_ADVICE[(error as NodeJS.ErrnoException).code ?? ''];
-  return advice === undefined ? reasonOf(error) : `${error.message} (${advice})`;
+  return advice === undefined ? describeSystemError(error) : `${error.message} (${advice})`;
 }
 
-async function authenticateAndSelect(remote: Remote, { user, password, db }: ServerUrl): Promise<void> {
+async function authenticateAndSelect(
+  remote: RemoteConnection,
+  { user, password, db }: ServerUrl,
+): Promise<void> {
   if (password !== undefined)
     await callOrThrow(remote, ['AUTH', ...(user === undefined ? [] : [user]), password]);
   if (db !== undefined) await callOrThrow(remote, ['SELECT', db]);
 }
 
-async function callOrThrow(remote: Remote, command: readonly string[]): Promise<void> {
+async function callOrThrow(remote: RemoteConnection, command: readonly string[]): Promise<void> {
   const reply = await remote.call(command.map(fromText));
   if (reply instanceof ErrorReply) throw new Error(`${command[0]}: ${reply.text}`);
 }
 
-function callOver(socket: Socket): Remote['callAll'] {
+function createPipelineCaller(socket: Socket): RemoteConnection['callAll'] {
   const decoder = new ReplyDecoder();
   return (requests) =>
     new Promise((resolve, reject) => {
@@ -139,7 +146,7 @@ function callOver(socket: Socket): Remote['callAll'] {
     });
 }
 
-function followOver(
+function streamSocketReplies(
   socket: Socket,
   argv: readonly ByteString[],
   onReply: (reply: Reply) => void,

@@ -11,7 +11,7 @@ const MIN_BYTES_FOR_BAR = 16 * 2 ** 20;
 const MIB = 2 ** 20;
 
 /** The bar is drawn on standard error, so that standard output can be piped. */
-export function loadingBar(): LoadingBar {
+export function createLoadingBar(): LoadingBar {
   let bar: SingleBar | undefined;
   return {
     show: ({ bytes, totalBytes }) => {

@@ -17,10 +17,10 @@ const SYNC_TIMEOUT_MS = 30_000;
  * @throws Error with a one-line message for the user
  */
 export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<void> {
-  const { address, isTls, shown } = url;
+  const { address, isTls, displayAddress } = url;
   if (isTls || !('host' in address))
     throw new Error(
-      `cannot copy the data of ${shown} over TLS or a Unix socket: save it with redis-cli --rdb, and pass that file instead`,
+      `cannot copy the data of ${displayAddress} over TLS or a Unix socket: save it with redis-cli --rdb, and pass that file instead`,
     );
   await pingServer(url);
   const { user = '', password = '' } = url;
@@ -31,10 +31,10 @@ export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<vo
   replica.on('log', ({ level, message }) => void (level === 'warning' && warnings.add(message)));
   try {
     replica.call('REPLICAOF', address.host, address.port);
-    await untilComplete(replica, shown);
+    await waitForSync(replica, displayAddress);
     replica.call('REPLICAOF', 'NO', 'ONE');
     for (const warning of warnings) console.error(`Warning: ${warning}`);
-    await loadInto(engine.core, contentsOf(replica), { skipModules: true });
+    await loadInto(engine.core, serializeData(replica), { skipModules: true });
   } finally {
     await replica.close();
   }
@@ -44,10 +44,10 @@ export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<vo
 async function pingServer(url: ServerUrl): Promise<void> {
   const remote = await connect(url, {});
   const reply = await remote.call([bytes('PING')]).finally(() => remote.close());
-  if (reply instanceof ErrorReply) throw new Error(`${url.shown}: ${reply.text}`);
+  if (reply instanceof ErrorReply) throw new Error(`${url.displayAddress}: ${reply.text}`);
 }
 
-async function untilComplete(replica: Engine, shown: string): Promise<void> {
+async function waitForSync(replica: Engine, shown: string): Promise<void> {
   let received = '';
   for (let quietMs = 0; quietMs < SYNC_TIMEOUT_MS; quietMs += POLL_MS) {
     const info = String(replica.call('INFO', 'replication'));
@@ -64,7 +64,7 @@ async function untilComplete(replica: Engine, shown: string): Promise<void> {
   );
 }
 
-function contentsOf({ core }: Engine): Buffer {
+function serializeData({ core }: Engine): Buffer {
   const pieces: Uint8Array[] = [];
   const writer = new DatasetWriter(core, { atOnce: true });
   for (let piece = writer.next(); piece !== undefined; piece = writer.next()) pieces.push(Buffer.from(piece));

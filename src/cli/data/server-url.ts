@@ -1,10 +1,10 @@
 /** Parses server URLs: the forms that redis-cli accepts, and `unix://` for Unix sockets. */
-import { decoded } from '../terminal/redaction.ts';
+import { tryDecodeUri } from '../terminal/redaction.ts';
 
 /** The address of a server, with user and password. */
 export interface ServerUrl {
   /** The address to show in messages, without the user name and password. */
-  readonly shown: string;
+  readonly displayAddress: string;
   readonly address: { readonly path: string } | { readonly host: string; readonly port: number };
   readonly isTls: boolean;
   readonly user?: string;
@@ -23,14 +23,14 @@ export function parseServerUrl(text: string): ServerUrl {
   const kind = scheme.toLowerCase();
   if (!['redis', 'rediss', 'unix'].includes(kind))
     throw new Error(
-      `${scheme === '' ? 'the value' : withoutUser(text)} is not a server URL: ${EXPECTED_FORMS}`,
+      `${scheme === '' ? 'the value' : stripCredentials(text)} is not a server URL: ${EXPECTED_FORMS}`,
     );
   // The last @ ends the password, which may contain any character.
   const at = rest.lastIndexOf('@');
-  const credentials = at < 0 ? {} : credentialsOf(rest.slice(0, at));
+  const credentials = at < 0 ? {} : parseCredentials(rest.slice(0, at));
   const place = rest.slice(at + 1).replace(/[?#].*$/s, '');
   if (kind === 'unix')
-    return { ...credentials, shown: place, address: { path: decoded(place) }, isTls: false };
+    return { ...credentials, displayAddress: place, address: { path: tryDecodeUri(place) }, isTls: false };
   const [, bracketed, bare = '', port = '', db = ''] =
     /^(?:\[([\da-f:.%\w]+)\]|([^:/[\]]*))(?::(\d+))?(?:\/(.*))?$/is.exec(place) ?? throwMalformed(text);
   const host = (bracketed ?? bare) || DEFAULT_HOST;
@@ -38,10 +38,10 @@ export function parseServerUrl(text: string): ServerUrl {
   if (portNumber > 65535) throwMalformed(text);
   return {
     ...credentials,
-    shown: `${bracketed === undefined ? host : `[${host}]`}:${portNumber}`,
+    displayAddress: `${bracketed === undefined ? host : `[${host}]`}:${portNumber}`,
     address: { host, port: portNumber },
     isTls: kind === 'rediss',
-    ...(db !== '' && { db: decoded(db) }),
+    ...(db !== '' && { db: tryDecodeUri(db) }),
   };
 }
 
@@ -53,7 +53,7 @@ interface UrlContext {
 }
 
 /** Parses the URL given in an option. If it has no password, uses REDISCLI_AUTH as redis-cli does. */
-export function serverOf(text: string, { option, authWarning }: UrlContext): ServerUrl {
+export function parseServerOption(text: string, { option, authWarning }: UrlContext): ServerUrl {
   const url = parseServerUrl(text);
   if (url.password !== undefined) {
     if (authWarning)
@@ -67,17 +67,17 @@ export function serverOf(text: string, { option, authWarning }: UrlContext): Ser
 }
 
 /** Parses `user:password`, `:password`, or just `password`. */
-function credentialsOf(userInfo: string): Pick<ServerUrl, 'user' | 'password'> {
+function parseCredentials(userInfo: string): Pick<ServerUrl, 'user' | 'password'> {
   const colon = userInfo.indexOf(':');
-  const password = decoded(userInfo.slice(colon + 1));
+  const password = tryDecodeUri(userInfo.slice(colon + 1));
   if (password === '') return {};
-  return colon <= 0 ? { password } : { user: decoded(userInfo.slice(0, colon)), password };
+  return colon <= 0 ? { password } : { user: tryDecodeUri(userInfo.slice(0, colon)), password };
 }
 
 function throwMalformed(text: string): never {
-  throw new Error(`${withoutUser(text)} is not a server URL: ${EXPECTED_FORMS}`);
+  throw new Error(`${stripCredentials(text)} is not a server URL: ${EXPECTED_FORMS}`);
 }
 
-function withoutUser(text: string): string {
+function stripCredentials(text: string): string {
   return text.replace(/\/\/.*@/s, '//').replace(/[?#].*$/s, '');
 }

@@ -5,10 +5,10 @@ import type { CompatServer } from '../../embedded/compat/compat.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import { loadInto } from '../../embedded/persistence/load/load.ts';
 import { isAof, loadAofInto, warnOfLosses } from './aof-contents.ts';
-import { findData } from './data-path.ts';
-import { loadingBar } from './loading-bar.ts';
+import { resolveDataPath } from './data-path.ts';
+import { createLoadingBar } from './loading-bar.ts';
 import { loadFromServer } from './server-data.ts';
-import { serverOf } from './server-url.ts';
+import { parseServerOption } from './server-url.ts';
 
 export interface DataOptions {
   /** An RDB file, an AOF, a data directory, or the URL of a server. */
@@ -34,16 +34,16 @@ export async function fillEngine(engine: Engine, { data, before = [] }: DataOpti
 }
 
 /** Matches the scheme at the start of a URL. */
-const URL = /^[a-z]+:\/\//i;
+const URL_SCHEME_PATTERN = /^[a-z]+:\/\//i;
 
 async function loadData(engine: Engine, given: string): Promise<void> {
-  if (URL.test(given)) {
-    await loadFromServer(engine, serverOf(given, { option: '--data', authWarning: true }));
+  if (URL_SCHEME_PATTERN.test(given)) {
+    await loadFromServer(engine, parseServerOption(given, { option: '--data', authWarning: true }));
     return;
   }
   const { core } = engine;
-  const path = await findData(given);
-  const bar = loadingBar();
+  const path = await resolveDataPath(given);
+  const bar = createLoadingBar();
   const options = { onProgress: bar.show, skipModules: true, onLoaded: () => {} };
   const loading = isAof(path) ? loadAofInto(core, path, options) : loadInto(core, path, options);
   warnOfLosses(await loading.finally(() => bar.end()));

@@ -2,10 +2,10 @@
 import type { Command } from 'commander';
 import { compatOption } from '../terminal/compat-option.ts';
 import { beforeOption, dataOption } from '../terminal/data-option.ts';
-import { port } from '../terminal/port.ts';
+import { parsePort } from '../terminal/port.ts';
 import { debug } from './debug.ts';
 
-export function addDebug(program: Command): void {
+export function addDebugCommand(program: Command): void {
   program
     .command('debug')
     .summary('Step through a script, forwards and backwards')
@@ -26,7 +26,7 @@ export function addDebug(program: Command): void {
     .option(
       '--dap [port]',
       'run as a Debug Adapter Protocol server for an editor, on this port or on standard input and output',
-      port,
+      parsePort,
     )
     .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(

@@ -6,7 +6,7 @@ import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { debugProgram, type ProgramOptions } from './application/debug-application.ts';
-import { serveEditor } from './dap/transport.ts';
+import { serveDebugAdapter } from './dap/transport.ts';
 import { isScript } from './target/script-argument.ts';
 import { openTarget } from './target/target.ts';
 import { LineReader } from './terminal/line-reader.ts';
@@ -27,7 +27,7 @@ export async function debug(
     throw new Error(
       '--dap does not take a command: put it in the launch configuration instead, as in "command": "npm test"',
     );
-  if (dap !== undefined) await serveEditor(dap);
+  if (dap !== undefined) await serveDebugAdapter(dap);
   else if (first === undefined)
     throw new Error(
       'nothing to debug: pass a script (tidelock debug script.lua key1 , arg1) or a command (tidelock debug npm test)',
@@ -41,16 +41,21 @@ export async function debug(
 }
 
 async function debugScript(file: string, words: readonly string[], options: DataOptions): Promise<void> {
-  const whole = await readNamedScript(file);
-  const view = new View(whole, process.stdout);
-  const [name, ...others] = isLibrary(whole.text) ? words : [undefined, ...words];
-  if (isLibrary(whole.text) && name === undefined)
+  const expanded = await readNamedScript(file);
+  const view = new View(expanded, process.stdout);
+  const [name, ...others] = isLibrary(expanded.text) ? words : [undefined, ...words];
+  if (isLibrary(expanded.text) && name === undefined)
     throw new Error(
       `${file} is a function library: add the name of the function, as in tidelock debug ${file} my_function key1 , arg1`,
     );
   const functionName = name === undefined ? undefined : fromText(name);
-  const target = { whole, functionName, ...splitKeysAndArguments(others as readonly string[]), ...options };
-  const { script, close } = await openTarget(target, (text) => view.printed(text));
+  const target = {
+    expanded,
+    functionName,
+    ...splitKeysAndArguments(others as readonly string[]),
+    ...options,
+  };
+  const { script, close } = await openTarget(target, (text) => view.printScriptOutput(text));
   const lines = new LineReader(process.stdin, process.stdout);
   await new PromptSession(script, view).run(lines);
   lines.close();

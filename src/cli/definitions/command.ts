@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { writeDefinitions } from './definitions.ts';
 
-export function addDefinitions(program: Command): void {
+export function addDefinitionsCommand(program: Command): void {
   program
     .command('definitions')
     .summary('Write Redis type definitions for lua-language-server')

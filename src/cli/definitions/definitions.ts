@@ -5,16 +5,16 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytes, toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import bit from './library/bit.lua';
 import encoding from './library/encoding.lua';
 import redis from './library/redis.lua';
-import { commandDefinitions } from './redis-call.ts';
+import { generateCommandDefinitions } from './redis-call.ts';
 
 /**
  * lua-language-server offers to apply these settings to projects whose files match one of the Lua patterns in `words`.
  */
-const CONFIGURATION = {
+const ADDON_CONFIGURATION = {
   name: 'Redis scripts',
   words: ['redis%.p?call'],
   settings: {
@@ -24,33 +24,34 @@ const CONFIGURATION = {
   },
 };
 
-export function definitions(): Readonly<Record<string, string>> {
+export function generateDefinitionFiles(): Readonly<Record<string, string>> {
   return {
-    'config.json': `${JSON.stringify(CONFIGURATION, undefined, 2)}\n`,
-    'library/redis.lua': textOf(redis),
-    'library/command.lua': commandDefinitions(),
-    'library/encoding.lua': textOf(encoding),
-    'library/bit.lua': textOf(bit),
+    'config.json': `${JSON.stringify(ADDON_CONFIGURATION, undefined, 2)}\n`,
+    'library/redis.lua': decodeUtf8(redis),
+    'library/command.lua': generateCommandDefinitions(),
+    'library/encoding.lua': decodeUtf8(encoding),
+    'library/bit.lua': decodeUtf8(bit),
   };
 }
 
 /** `.lua` files are imported as byte strings, so decode them as UTF-8. */
-function textOf(lua: string): string {
+function decodeUtf8(lua: string): string {
   return toText(bytes(lua));
 }
 
 /** @throws Error if the directory contains another tool's config.json, or can't be written */
 export async function writeDefinitions(directory: string): Promise<void> {
   const known = await readFile(join(directory, 'config.json'), 'utf8').catch(() => undefined);
-  if (known !== undefined && !known.includes(`"name": "${CONFIGURATION.name}"`))
+  if (known !== undefined && !known.includes(`"name": "${ADDON_CONFIGURATION.name}"`))
     throw new Error(
       `${join(directory, 'config.json')} was not written by tidelock: choose another directory`,
     );
   try {
     await mkdir(join(directory, 'library'), { recursive: true });
-    for (const [name, text] of Object.entries(definitions())) await writeFile(join(directory, name), text);
+    for (const [name, text] of Object.entries(generateDefinitionFiles()))
+      await writeFile(join(directory, name), text);
   } catch (error) {
-    throw new Error(`cannot write to ${directory}: ${reasonOf(error)}`);
+    throw new Error(`cannot write to ${directory}: ${describeSystemError(error)}`);
   }
   const library = join(directory, 'library').replaceAll('\\', '/');
   console.log(

@@ -3,30 +3,32 @@
  */
 import type { Command } from '../../embedded/core/command/command.ts';
 import { readSyntax } from '../../embedded/core/command/syntax.ts';
-import { isForScripts, scriptCommands } from '../../script-tools/lint/editor/command.ts';
-import { repliesOf } from '../../script-tools/lint/value/reply.ts';
+import { isAllowedInScripts, scriptCommands } from '../../script-tools/lint/editor/command.ts';
+import { possibleRepliesOf } from '../../script-tools/lint/value/reply.ts';
 import { isOptional } from '../../script-tools/lint/value/syntax-match.ts';
-import { typeOfAny } from '../../script-tools/lint/value/type-text.ts';
-import { RESERVED } from '../../vm/code/token.ts';
+import { formatUnionType } from '../../script-tools/lint/value/type-text.ts';
+import { TOKEN_BY_KEYWORD } from '../../vm/code/token.ts';
 
 const ARGUMENT_TYPE = 'string|number';
 
-export function commandDefinitions(): string {
+export function generateCommandDefinitions(): string {
   const commands = [...scriptCommands()].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const callable = commands.flatMap((command) => command.subcommands?.filter(isForScripts) ?? [command]);
+  const callable = commands.flatMap(
+    (command) => command.subcommands?.filter(isAllowedInScripts) ?? [command],
+  );
   return `---@meta
 
 ---The commands that scripts may call.
 ---@alias redis.Command
 ${commands.map(({ name, summary }) => `---| '${name.toUpperCase()}' # ${summary}\n`).join('')}
-${definition('call', 'Runs a Redis command. If the command fails, the script stops with that error.', callable)}
-${definition('pcall', 'Runs a Redis command. If the command fails, returns the error as `{ err = … }`.', callable)}`;
+${generateDefinition('call', 'Runs a Redis command. If the command fails, the script stops with that error.', callable)}
+${generateDefinition('pcall', 'Runs a Redis command. If the command fails, returns the error as `{ err = … }`.', callable)}`;
 }
 
-function definition(name: 'call' | 'pcall', text: string, commands: readonly Command[]): string {
+function generateDefinition(name: 'call' | 'pcall', text: string, commands: readonly Command[]): string {
   const error = name === 'pcall' ? '|{ err: string }' : '';
   const overloads = commands.flatMap((command) => {
-    const reply = typeOfAny(repliesOf(command));
+    const reply = formatUnionType(possibleRepliesOf(command));
     // If the reply type is unknown, the general signature already covers the command.
     return reply === 'any'
       ? []
@@ -60,7 +62,7 @@ function parametersOf(command: Command): readonly string[] {
 
 function parameterName(name: string, taken: Set<string>): string {
   const plain = name.replace(/\W/g, '_');
-  let free = RESERVED.has(plain) ? `${plain}_` : plain;
+  let free = TOKEN_BY_KEYWORD.has(plain) ? `${plain}_` : plain;
   for (let i = 2; taken.has(free); i++) free = `${plain}${i}`;
   taken.add(free);
   return free;

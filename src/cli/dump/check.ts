@@ -16,66 +16,66 @@ import { AofFileError } from '../../embedded/persistence/aof/file/aof-file-error
 import { type AofFiles, isAofFile } from '../../embedded/persistence/aof/load-aof.ts';
 import { describeDroppedData } from '../../embedded/persistence/load/dropped-data.ts';
 import { lockDirectory } from '../../embedded/persistence/lock/directory-lock.ts';
-import { replayEngine, replayInto } from '../data/aof-contents.ts';
+import { createReplayEngine, replayInto } from '../data/aof-contents.ts';
 
 /** The lines to print, and whether the data is intact. */
-export interface Verdict {
+export interface CheckResult {
   readonly lines: readonly string[];
-  readonly isWhole: boolean;
+  readonly isIntact: boolean;
 }
 
 /** Checks the AOF in a data directory, or a single AOF file. Returns undefined for an RDB file. */
 export async function checkPath(
   path: string,
   { fixes }: { readonly fixes: boolean },
-): Promise<Verdict | undefined> {
+): Promise<CheckResult | undefined> {
   const isDirectory = statSync(path).isDirectory();
   if (!isDirectory && !isAofFile(path)) return undefined;
-  const directory = isDirectory ? AofDirectory.in(path) : undefined;
-  const check = async (): Promise<Checked> => {
+  const directory = isDirectory ? AofDirectory.findIn(path) : undefined;
+  const check = async (): Promise<CheckedAof> => {
     const listed = directory === undefined ? asSingleFileAof(path) : await directory.files();
     const files = await checkAof(listed);
     return {
       paths: listed.paths,
-      lines: files.map(lineOf),
-      broken: files.find(({ state }) => state !== 'whole'),
+      lines: files.map(describeCheckedFile),
+      brokenFile: files.find(({ state }) => state !== 'whole'),
     };
   };
-  const { paths, lines, broken } = await check();
-  if (broken !== undefined && !fixes)
-    return { lines: [...lines, repairAdviceFor(broken, paths, path)], isWhole: false };
-  const repaired = broken === undefined ? undefined : await repair(check, { path, directory });
+  const { paths, lines, brokenFile } = await check();
+  if (brokenFile !== undefined && !fixes)
+    return { lines: [...lines, repairAdviceFor(brokenFile, paths, path)], isIntact: false };
+  const repaired = brokenFile === undefined ? undefined : await repair(check, { path, directory });
   const replayed = await checkCommands(
     directory === undefined ? await filesUpTo(path) : await directory.files(),
   );
-  const conclusion = repaired ?? (replayed.isWhole ? ['No damage found.'] : []);
-  return replayed.isWhole
-    ? { lines: [...lines, ...replayed.lines, ...conclusion], isWhole: true }
-    : { lines: [...lines, ...conclusion, ...replayed.lines], isWhole: false };
+  const conclusion = repaired ?? (replayed.isIntact ? ['No damage found.'] : []);
+  return replayed.isIntact
+    ? { lines: [...lines, ...replayed.lines, ...conclusion], isIntact: true }
+    : { lines: [...lines, ...conclusion, ...replayed.lines], isIntact: false };
 }
 
-interface Checked {
+interface CheckedAof {
   readonly paths: readonly string[];
   readonly lines: readonly string[];
-  readonly broken: CheckedFile | undefined;
+  readonly brokenFile: CheckedFile | undefined;
 }
 
 /** Checks again under the directory's lock, because its owner may have written more. Returns the lines to print. */
 async function repair(
-  check: () => Promise<Checked>,
+  check: () => Promise<CheckedAof>,
   { path, directory }: { readonly path: string; readonly directory: AofDirectory | undefined },
 ): Promise<readonly string[] | undefined> {
-  const home = directory ?? AofDirectory.in(dirname(path));
-  const { disk, adopt, release } = await lockDirectory(home.dataDirectory);
+  const home = directory ?? AofDirectory.findIn(dirname(path));
+  const { disk, prepareToRead, release } = await lockDirectory(home.dataDirectory);
   try {
-    await adopt(home.manifestPath);
-    const { broken } = await check();
-    if (broken === undefined) return undefined;
+    await prepareToRead(home.manifestPath);
+    const { brokenFile } = await check();
+    if (brokenFile === undefined) return undefined;
     const name = new RealWorld().randomName(4);
     const kept =
       directory === undefined
-        ? [await repairFile(broken, disk)]
-        : await repairAof(directory, broken, { disk, name });
+        ? [await repairFile(brokenFile, disk)]
+        : await repairAof(directory, brokenFile, { disk, name });
     return [
       `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${kept.join(' and ')}`,
     ];
@@ -89,7 +89,7 @@ async function repair(
  * undefined for an incremental file without a manifest, whose commands may depend on data that isn't there.
  */
 async function filesUpTo(path: string): Promise<AofFiles | undefined> {
-  const listed = await AofDirectory.in(dirname(path))
+  const listed = await AofDirectory.findIn(dirname(path))
     .files()
     .catch(() => undefined);
   const index = listed?.paths.indexOf(resolve(path)) ?? -1;
@@ -98,30 +98,30 @@ async function filesUpTo(path: string): Promise<AofFiles | undefined> {
 }
 
 function asSingleFileAof(path: string): AofFiles {
-  return { paths: [path], repair: `tidelock check --fix ${path}` };
+  return { paths: [path], repairCommand: `tidelock check --fix ${path}` };
 }
 
 /** Replays the files in a temporary engine, because an intact command may still be one that tidelock can't apply. */
-async function checkCommands(files: AofFiles | undefined): Promise<Verdict> {
+async function checkCommands(files: AofFiles | undefined): Promise<CheckResult> {
   if (files === undefined)
     return {
       lines: ['The commands were not replayed, because the other files of this AOF are missing.'],
-      isWhole: true,
+      isIntact: true,
     };
-  const engine = replayEngine();
+  const engine = createReplayEngine();
   try {
     const report = await replayInto(engine.core, files);
-    return { lines: describeDroppedData(report), isWhole: true };
+    return { lines: describeDroppedData(report), isIntact: true };
   } catch (error) {
     if (!(error instanceof AofFileError)) throw error;
-    return { lines: [error.message], isWhole: false };
+    return { lines: [error.message], isIntact: false };
   } finally {
     await engine.close();
   }
 }
 
-function lineOf({ path, size, intactBytes, commands, state }: CheckedFile): string {
-  const found = `${path}: ${size} bytes, ${commands} commands`;
+function describeCheckedFile({ path, size, intactBytes, commandCount, state }: CheckedFile): string {
+  const found = `${path}: ${size} bytes, ${commandCount} commands`;
   if (state === 'whole') return found;
   const what = state === 'cut' ? 'the last write was cut off' : 'the next write is damaged';
   return `${found}, intact up to byte ${intactBytes} (${what})`;

@@ -1,10 +1,10 @@
 /** The `dump` and `check` subcommands, which list a data file's keys and check that it is intact. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { findData } from '../data/data-path.ts';
-import { loadingBar } from '../data/loading-bar.ts';
+import { resolveDataPath } from '../data/data-path.ts';
+import { createLoadingBar } from '../data/loading-bar.ts';
 import { checkPath } from './check.ts';
 import { type Contents, readContents } from './contents.ts';
-import { contentsText, summaryText } from './contents-text.ts';
+import { formatContents, formatSummary } from './contents-text.ts';
 
 interface DumpOptions {
   readonly json?: boolean;
@@ -14,7 +14,7 @@ interface DumpOptions {
 const DEFAULT_LIMIT = 20;
 const PATH_HELP = 'an RDB file (optionally gzipped), an AOF, or a data directory';
 
-export function addDump(program: Command): void {
+export function addDumpCommand(program: Command): void {
   program
     .command('dump')
     .summary('List the keys in an RDB file or AOF')
@@ -25,7 +25,7 @@ export function addDump(program: Command): void {
     .option(
       '-n, --limit <count>',
       `number of keys to show (default: ${DEFAULT_LIMIT}, or all with --json)`,
-      count,
+      parseCount,
     )
     .option('--json', 'print JSON instead of a table')
     .addHelpText(
@@ -38,15 +38,15 @@ Examples:
   npx tidelock dump data --json`,
     )
     .action(async (file: string, options: DumpOptions) => {
-      const contents = await read(await findData(file));
+      const contents = await readWithProgress(await resolveDataPath(file));
       const keys = contents.keys.slice(0, options.limit ?? (options.json ? undefined : DEFAULT_LIMIT));
       console.log(
-        options.json ? JSON.stringify({ ...contents, keys }, undefined, 2) : contentsText(contents, keys),
+        options.json ? JSON.stringify({ ...contents, keys }, undefined, 2) : formatContents(contents, keys),
       );
     });
 }
 
-export function addCheck(program: Command): void {
+export function addCheckCommand(program: Command): void {
   program
     .command('check')
     .summary('Check an RDB file or AOF for damage, and repair an AOF')
@@ -65,15 +65,17 @@ Examples:
   npx tidelock check --fix data`,
     )
     .action(async (given: string, { fix = false }: { readonly fix?: boolean }) => {
-      const path = await findData(given);
+      const path = await resolveDataPath(given);
       const verdict = await checkPath(path, { fixes: fix });
-      console.log(verdict?.lines.join('\n') ?? `${summaryText(await read(path))}\nNo damage found.`);
-      if (verdict?.isWhole === false) process.exitCode = 1;
+      console.log(
+        verdict?.lines.join('\n') ?? `${formatSummary(await readWithProgress(path))}\nNo damage found.`,
+      );
+      if (verdict?.isIntact === false) process.exitCode = 1;
     });
 }
 
-async function read(file: string): Promise<Contents> {
-  const bar = loadingBar();
+async function readWithProgress(file: string): Promise<Contents> {
+  const bar = createLoadingBar();
   try {
     return await readContents(file, { onProgress: bar.show });
   } finally {
@@ -81,7 +83,7 @@ async function read(file: string): Promise<Contents> {
   }
 }
 
-function count(text: string): number {
+function parseCount(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 0)
     throw new InvalidArgumentError('Expected an integer of 0 or more.');

@@ -4,23 +4,27 @@ import type { Contents, KeySummary } from './contents.ts';
 
 /** The maximum length of a key in the table. Longer keys are truncated. */
 const MAX_KEY_LENGTH = 60;
-const HEAD = ['db', 'type', 'length', 'bytes', 'expires', 'key'] as const;
+const COLUMN_HEADERS = ['db', 'type', 'length', 'bytes', 'expires', 'key'] as const;
 
-export function contentsText(contents: Contents, keys: readonly KeySummary[]): string {
-  if (keys.length === 0) return summaryText(contents);
-  const rows = [HEAD, ...keys.map(cellsOf)];
-  const widths = HEAD.map((_, column) => Math.max(...rows.map((row) => (row[column] as string).length)));
+export function formatContents(contents: Contents, keys: readonly KeySummary[]): string {
+  if (keys.length === 0) return formatSummary(contents);
+  const rows = [COLUMN_HEADERS, ...keys.map(cellsOf)];
+  const widths = COLUMN_HEADERS.map((_, column) =>
+    Math.max(...rows.map((row) => (row[column] as string).length)),
+  );
   const lines = rows.map((row) =>
     row
-      .map((cell, column) => (column === HEAD.length - 1 ? cell : cell.padEnd(widths[column] as number)))
+      .map((cell, column) =>
+        column === COLUMN_HEADERS.length - 1 ? cell : cell.padEnd(widths[column] as number),
+      )
       .join('  '),
   );
   const isPart = keys.length < contents.keys.length;
   const rest = isPart ? [`(showing the ${keys.length} largest keys; use --limit to see more)`] : [];
-  return [summaryText(contents), '', ...lines, ...rest].join('\n');
+  return [formatSummary(contents), '', ...lines, ...rest].join('\n');
 }
 
-export function summaryText({ file, version, notes, keys, libraries, modules, dropped }: Contents): string {
+export function formatSummary({ file, version, notes, keys, libraries, modules, dropped }: Contents): string {
   const writer = notes['redis-ver'] ?? notes['valkey-ver'];
   const expiring = keys.filter((key) => key.expiresAt !== undefined).length;
   return [

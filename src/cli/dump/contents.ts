@@ -60,7 +60,7 @@ export async function readContents(
     ? await readAof(file, visitor, options)
     : await readRdbFile(file, visitor, { ...options, skipModules: true });
   keys.sort((a, b) => b.bytes - a.bytes);
-  return { file, version, notes, libraries, modules: [...modules], ...dropped.field, keys };
+  return { file, version, notes, libraries, modules: [...modules], ...dropped.reportField, keys };
 }
 
 function summariseKey(
@@ -77,25 +77,25 @@ function sizeOf(value: RdbValue): Pick<KeySummary, 'type' | 'length' | 'bytes'> 
   if (typeof value === 'string') return { type: 'string', length: 1, bytes: value.length };
   switch (value.kind) {
     case 'list':
-      return { type: 'list', length: value.elements.length, bytes: bytesOf(value.elements) };
+      return { type: 'list', length: value.elements.length, bytes: totalBytesOf(value.elements) };
     case 'set':
-      return { type: 'set', length: value.members.length, bytes: bytesOf(value.members) };
+      return { type: 'set', length: value.members.length, bytes: totalBytesOf(value.members) };
     case 'intset':
       return { type: 'set', length: value.members.length, bytes: 8 * value.members.length };
     case 'zset':
       return {
         type: 'zset',
         length: value.members.length,
-        bytes: bytesOf(value.members) + 8 * value.scores.length,
+        bytes: totalBytesOf(value.members) + 8 * value.scores.length,
       };
     case 'hash':
-      return { type: 'hash', length: value.pairs.length / 2, bytes: bytesOf(value.pairs) };
+      return { type: 'hash', length: value.pairs.length / 2, bytes: totalBytesOf(value.pairs) };
     case 'stream': {
       let [length, bytes] = [0, 0];
       for (const decode of value.nodes)
         for (const fields of decode().fields.filter((each) => each !== undefined)) {
           length++;
-          bytes += 16 + bytesOf(fields);
+          bytes += 16 + totalBytesOf(fields);
         }
       return { type: 'stream', length, bytes };
     }
@@ -105,12 +105,12 @@ function sizeOf(value: RdbValue): Pick<KeySummary, 'type' | 'length' | 'bytes'> 
       const { elements } = value;
       const bytes = elements.reduce((sum, each) => sum + each.vector.length, 0);
       const texts = elements.flatMap(({ element, attributes }) => [element, attributes]);
-      return { type: 'vectorset', length: elements.length, bytes: bytes + bytesOf(texts) };
+      return { type: 'vectorset', length: elements.length, bytes: bytes + totalBytesOf(texts) };
     }
   }
 }
 
-function bytesOf(strings: readonly string[]): number {
+function totalBytesOf(strings: readonly string[]): number {
   let sum = 0;
   for (const word of strings) sum += word.length;
   return sum;

@@ -5,7 +5,7 @@ import { beforeOption, dataOption } from '../terminal/data-option.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { runScript } from './eval.ts';
 
-export function addEval(program: Command): void {
+export function addEvalCommand(program: Command): void {
   const command = program
     .command('eval')
     .summary('Run a script and print its reply')

@@ -6,12 +6,12 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../embedded/engine/plain-reply.ts';
-import { mentionedLines } from '../../embedded/scripting/include/expanded-script.ts';
+import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { asReceived, formatReply } from '../../embedded/wire/reply-text.ts';
+import { formatReply, toResp2Reply } from '../../embedded/wire/reply-text.ts';
 import { readScript } from '../../script-tools/project/file/read-script.ts';
-import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
-import { type ServerUrl, serverOf } from '../data/server-url.ts';
+import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
+import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { fillEngine } from '../data/source.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
@@ -36,7 +36,8 @@ export async function runScript(
   operands: readonly string[],
   options: EvalOptions,
 ): Promise<void> {
-  const url = options.url === undefined ? undefined : serverOf(options.url, { ...options, option: '--url' });
+  const url =
+    options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
   const local = (['compat', 'data', 'before'] as const).find((name) => options[name] !== undefined);
   if (url !== undefined && local !== undefined)
     throw new Error(
@@ -52,7 +53,7 @@ export async function runScript(
   process.stdout.write(toBuffer(formatReply(reply, { raw })));
   if (!(reply instanceof ErrorReply)) return;
   process.exitCode = 1;
-  for (const line of mentionedLines(reply.text, whole)) console.error(line);
+  for (const line of mapErrorLines(reply.text, whole)) console.error(line);
 }
 
 function buildEvalRequest(script: ByteString, operands: readonly string[]): Request {
@@ -68,7 +69,11 @@ function withKeyCount(operands: readonly string[]): readonly ByteString[] {
 /**
  * Creates a temporary engine that prints its log to standard error, and returns a function that runs a request on it.
  */
-async function newEngine({ compat, data, before }: EvalOptions): Promise<(request: Request) => Reply> {
+async function createEngineCaller({
+  compat,
+  data,
+  before,
+}: EvalOptions): Promise<(request: Request) => Reply> {
   const engine = new Engine(compat === undefined ? {} : { compat });
   if (data !== undefined || before !== undefined)
     await fillEngine(engine, {
@@ -81,7 +86,7 @@ async function newEngine({ compat, data, before }: EvalOptions): Promise<(reques
   session.mayBlock = false;
   session.terms = { maySuspend: false };
   return (request) =>
-    asReceived(core.executor.execute(session, core.commands.find(request[0]), request) ?? null);
+    toResp2Reply(core.executor.execute(session, core.commands.find(request[0]), request) ?? null);
 }
 
 /**
@@ -93,7 +98,7 @@ async function runOnEngine(
   operands: readonly string[],
   options: EvalOptions,
 ): Promise<Reply> {
-  const run = await newEngine(options);
+  const run = await createEngineCaller(options);
   if (!isLibrary(source)) return run(buildEvalRequest(source, operands));
   const [name, ...others] = operands;
   const loaded = run([bytes('FUNCTION'), bytes('LOAD'), source]);
@@ -112,7 +117,7 @@ async function runOnServer(
   const library = isLibrary(script) ? readVersionedLibrary(script) : undefined;
   const run =
     library === undefined
-      ? sending(buildEvalRequest(script, operands))
+      ? createSendAction(buildEvalRequest(script, operands))
       : createFunctionCall(
           library,
           operands[0],
@@ -126,4 +131,4 @@ async function runOnServer(
   }
 }
 
-const sending = (request: Request) => (remote: Remote) => remote.call(request);
+const createSendAction = (request: Request) => (remote: RemoteConnection) => remote.call(request);

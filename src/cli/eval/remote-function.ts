@@ -6,7 +6,7 @@ import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { makeSandboxes } from '../../script-tools/lint/sandbox/globals.ts';
 import { type Library, readLibrary } from '../../script-tools/typed-script/signature/library.ts';
-import type { Remote } from '../data/connection.ts';
+import type { RemoteConnection } from '../data/connection.ts';
 
 /** @throws Error if the library is invalid, or if its names can't be versioned */
 export function readVersionedLibrary(source: ByteString): Library {
@@ -25,7 +25,7 @@ export function createFunctionCall(
   library: Library,
   name: string | undefined,
   words: readonly ByteString[],
-): (remote: Remote) => Promise<Reply> {
+): (remote: RemoteConnection) => Promise<Reply> {
   const names = library.functions.map((each) => each.name);
   if (name === undefined) return async () => names.map(fromText);
   // Redis ignores the case of function names.

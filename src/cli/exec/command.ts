@@ -1,7 +1,7 @@
 /** The `exec` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { compatOption } from '../terminal/compat-option.ts';
-import { port } from '../terminal/port.ts';
+import { parsePort } from '../terminal/port.ts';
 import { exec } from './exec.ts';
 
 const MAX_COUNT = 1_000;
@@ -27,7 +27,7 @@ Examples:
   # Start a six-node cluster on ports 7000 to 7005
   npx tidelock exec --cluster-port 7000 --replicas 1 -- npm test`;
 
-export function addExec(program: Command): void {
+export function addExecCommand(program: Command): void {
   const command = program
     .command('exec')
     .summary('Run a command, such as npm test, with a temporary Redis server')
@@ -47,42 +47,46 @@ export function addServerOptions(command: Command): Command {
     .option(
       '-p, --port <ports>',
       'start a server on each of these comma-separated ports (default: one free port)',
-      addPorts,
+      parsePorts,
     )
-    .option('--servers <count>', 'start this many independent servers on free ports', countFrom(1))
+    .option('--servers <count>', 'start this many independent servers on free ports', createCountParser(1))
     .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
     .option(
       '--databases <count>',
       'number of databases in each independent server (default: 16)',
-      countFrom(1),
+      createCountParser(1),
     )
-    .option('--config <name=value>', 'a redis.conf setting for every server; can be repeated', addSetting)
+    .option('--config <name=value>', 'a redis.conf setting for every server; can be repeated', parseSetting)
     .addOption(compatOption())
     .optionsGroup('Cluster and Sentinel options:')
     .option('--cluster', 'start a Redis Cluster on free ports')
-    .option('--cluster-port <port>', 'start a Redis Cluster on consecutive ports from this one', port)
-    .option('--masters <count>', 'number of masters in the cluster (default: 3)', countFrom(1))
+    .option('--cluster-port <port>', 'start a Redis Cluster on consecutive ports from this one', parsePort)
+    .option('--masters <count>', 'number of masters in the cluster (default: 3)', createCountParser(1))
     .option('--sentinel', 'start a master, replicas and sentinels on free ports')
     .option(
       '--sentinel-port <port>',
       'like --sentinel, with the sentinels on consecutive ports from this one',
-      port,
+      parsePort,
     )
-    .option('--sentinels <count>', 'number of sentinels (default: 3)', countFrom(1))
+    .option('--sentinels <count>', 'number of sentinels (default: 3)', createCountParser(1))
     .option('--master-name <name>', 'name of the monitored master (default: mymaster)')
-    .option('--master-port <port>', 'port of the monitored master; its replicas use the next ports', port)
+    .option(
+      '--master-port <port>',
+      'port of the monitored master; its replicas use the next ports',
+      parsePort,
+    )
     .option(
       '--replicas <count>',
       'number of replicas per master (default: 0 in a cluster, 1 with sentinels)',
-      countFrom(0),
+      createCountParser(0),
     );
 }
 
-function addPorts(text: string, previous: readonly number[] = []): readonly number[] {
-  return [...previous, ...text.split(',').map((each) => port(each.trim() === '' ? 'none' : each))];
+function parsePorts(text: string, previous: readonly number[] = []): readonly number[] {
+  return [...previous, ...text.split(',').map((each) => parsePort(each.trim() === '' ? 'none' : each))];
 }
 
-function countFrom(min: number): (text: string) => number {
+function createCountParser(min: number): (text: string) => number {
   return (text) => {
     const count = /^\d+$/.test(text) ? Number(text) : -1;
     if (count < min || count > MAX_COUNT)
@@ -91,7 +95,7 @@ function countFrom(min: number): (text: string) => number {
   };
 }
 
-function addSetting(text: string, previous: Record<string, string> = {}): Record<string, string> {
+function parseSetting(text: string, previous: Record<string, string> = {}): Record<string, string> {
   const at = text.indexOf('=');
   if (at < 1) throw new InvalidArgumentError('Expected name=value, such as maxmemory=10mb.');
   return { ...previous, [text.slice(0, at)]: text.slice(at + 1) };

@@ -4,21 +4,21 @@ import { addServerOptions } from '../exec/command.ts';
 import { fuzz } from './fuzz.ts';
 import { debugFinding, playFinding } from './open-finding.ts';
 
-const RULES = ['runtime-error', 'lost-expiry', 'bad-number', 'lost-in-reply', 'endless-loop'];
+const FUZZ_RULES = ['runtime-error', 'lost-expiry', 'bad-number', 'lost-in-reply', 'endless-loop'];
 
-function readRules(list: string, previous: readonly string[] = []): readonly string[] {
+function parseRules(list: string, previous: readonly string[] = []): readonly string[] {
   const rules = list.split(',').map((name) => name.trim());
-  if (rules.some((name) => !RULES.includes(name)))
-    throw new InvalidArgumentError(`The rules are ${RULES.join(', ')}.`);
+  if (rules.some((name) => !FUZZ_RULES.includes(name)))
+    throw new InvalidArgumentError(`The rules are ${FUZZ_RULES.join(', ')}.`);
   return [...previous, ...rules];
 }
 
-function readCount(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
   return Number(text);
 }
 
-export function addFuzz(program: Command): void {
+export function addFuzzCommand(program: Command): void {
   const command = program
     .command('fuzz')
     .summary('Find bugs in scripts by replaying the calls of your tests')
@@ -27,10 +27,10 @@ export function addFuzz(program: Command): void {
     )
     .argument('[command...]', 'the command to run, such as npm test')
     .option('--strict', 'also fail on warnings, which take an unusual argument')
-    .option('--ignore <rules>', `comma-separated rules to skip: ${RULES.join(', ')}`, readRules)
+    .option('--ignore <rules>', `comma-separated rules to skip: ${FUZZ_RULES.join(', ')}`, parseRules)
     .option('--packages', 'also fuzz the scripts of installed packages')
-    .option('--seconds <count>', 'stop replaying after this time', readCount, 45)
-    .option('--seed <number>', 'seed for the choice of calls, and for commands such as SPOP', readCount, 1)
+    .option('--seconds <count>', 'stop replaying after this time', parseCount, 45)
+    .option('--seed <number>', 'seed for the choice of calls, and for commands such as SPOP', parseCount, 1)
     .addOption(new Option('-f, --format <format>', 'output format').choices(['text', 'json']).default('text'))
     .option('-o, --output <file>', 'write the report to this file instead of standard output')
     .option('--root <directory>', 'project directory to search for scripts', '.')

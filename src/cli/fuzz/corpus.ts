@@ -24,10 +24,10 @@ export function chooseCalls(
     const hasData = call.data.some(({ name }) => call.keys.includes(name));
     scripts.set(script, paths.set(`${call.path} ${hasData}`, call));
   }
-  return [...scripts.values()].map((paths) => byCoverage([...paths.values()]));
+  return [...scripts.values()].map((paths) => orderByCoverage([...paths.values()]));
 }
 
-function byCoverage(calls: RecordedCall[]): readonly RecordedCall[] {
+function orderByCoverage(calls: RecordedCall[]): readonly RecordedCall[] {
   const covered = new Set<number>();
   const chosen: RecordedCall[] = [];
   while (calls.length > 0 && chosen.length < MAX_CALLS_PER_SCRIPT) {

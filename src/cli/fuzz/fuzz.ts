@@ -8,16 +8,16 @@ import { toText } from '../../base/bytes.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
 import type { Origin } from '../../embedded/scripting/include/expanded-script.ts';
-import { type Case, Fuzzer, isWarning, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
+import { type FailingCase, Fuzzer, isWarning, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
 import { isIgnored, toFinding } from '../../script-tools/fuzzer/locate.ts';
 import { Linters } from '../../script-tools/project/check/config-file.ts';
-import { EXCLUDE, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
-import { readSource } from '../../script-tools/project/file/read-text.ts';
+import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { readSourceOrEmpty } from '../../script-tools/project/file/read-text.ts';
 import { readProject } from '../../script-tools/project/project.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
 import type { ScriptLocation } from '../portable/finding.ts';
-import { findNotRun, firstWordsOf, placesOf, writeReport } from '../portable/portable.ts';
+import { findUnrunScripts, locateScripts, previewScript, writeReport } from '../portable/portable.ts';
 import { chooseCalls } from './corpus.ts';
 import { describeSkipped, formatReport } from './report.ts';
 import { type SavedFinding, saveFindings } from './saved-finding.ts';
@@ -33,9 +33,9 @@ interface FuzzOptions extends ExecOptions {
   readonly root: string;
 }
 
-type PlacesOf = (call: RecordedCall) => readonly ScriptLocation[];
+type CallLocator = (call: RecordedCall) => readonly ScriptLocation[];
 
-const NOTHING_FUZZED = 2;
+const EXIT_NOTHING_FUZZED = 2;
 
 const textOf = ({ source }: RecordedCall): string => toText(source).replace(/^#!.*/, '');
 
@@ -46,31 +46,31 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
   if (output !== undefined) writeReport(output, '');
   const settings = new Linters({}, root);
-  const all = chooseCalls(await record(command, options), seed);
-  const project = readProject({ root, include: ['**/*.lua', JAVASCRIPT_FILES], exclude: EXCLUDE });
-  const places = placesOf(
+  const all = chooseCalls(await recordCalls(command, options), seed);
+  const project = readProject({ root, include: ['**/*.lua', JAVASCRIPT_FILES], exclude: EXCLUDED_GLOBS });
+  const places = locateScripts(
     all.flatMap((calls) => calls.slice(0, 1).map((call) => ({ source: textOf(call) }))),
     project,
     root,
   );
-  const placesFor: PlacesOf = (call) => places.get(textOf(call)) ?? [];
+  const placesFor: CallLocator = (call) => places.get(textOf(call)) ?? [];
   const isWanted = (call: RecordedCall): boolean =>
     options.packages === true || placesFor(call)[0]?.kind !== 'package';
   const scripts = all.filter((calls) => calls.every(isWanted));
   const fuzzer = new Fuzzer({ seed });
-  const failed = scripts.flat().filter((call) => !fuzzer.add(call)).length;
-  const trials = fuzzer.plan();
+  const failedCallCount = scripts.flat().filter((call) => !fuzzer.addSeed(call)).length;
+  const trials = fuzzer.planTrials();
   const { replays, unrecorded } = runTrials(fuzzer, trials, options.seconds);
-  const saved = collect(fuzzer, placesFor, { ...options, settings });
+  const saved = collectFindings(fuzzer, placesFor, { ...options, settings });
   fuzzer.close();
   saveFindings(saved);
-  const notRun = findNotRun(project, places).map(({ name }) => name);
+  const notRun = findUnrunScripts(project, places).map(({ name }) => name);
   const skipped = describeSkipped({
-    packaged: all.length - scripts.length,
-    failed,
+    packageScriptCount: all.length - scripts.length,
+    failedCallCount,
     notRun,
-    unrecorded,
-    untried: trials.length - replays - unrecorded,
+    unrecordedCount: unrecorded,
+    untriedCount: trials.length - replays - unrecorded,
   });
   const findings = saved.map(({ finding }) => finding);
   const text = formatReport(format, {
@@ -91,11 +91,14 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
       : 'No script ran on tidelock. Connect your tests to REDIS_URL, or pass the port that they use with --port.',
   );
   // Keep the codes that say that the command couldn't be started.
-  if (process.exitCode !== 126 && process.exitCode !== 127) process.exitCode = NOTHING_FUZZED;
+  if (process.exitCode !== 126 && process.exitCode !== 127) process.exitCode = EXIT_NOTHING_FUZZED;
 }
 
 /** Runs the command, and returns the calls that this process's servers and the command's own engines have recorded. */
-async function record(command: readonly string[], options: FuzzOptions): Promise<readonly RecordedCall[]> {
+async function recordCalls(
+  command: readonly string[],
+  options: FuzzOptions,
+): Promise<readonly RecordedCall[]> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
   process.env[FUZZ_DIRECTORY_ENV] = directory;
   try {
@@ -124,7 +127,7 @@ function runTrials(fuzzer: Fuzzer, trials: readonly Trial[], seconds: number) {
   bar.start(trials.length, 0);
   for (const trial of trials) {
     if (performance.now() >= endMs) break;
-    if (!fuzzer.try(trial)) unrecorded++;
+    if (!fuzzer.runTrial(trial)) unrecorded++;
     bar.update(++count);
   }
   bar.stop();
@@ -132,22 +135,22 @@ function runTrials(fuzzer: Fuzzer, trials: readonly Trial[], seconds: number) {
 }
 
 /** Shrinks one case for each line and rule, because several scripts may include the same line. Errors come first. */
-function collect(
+function collectFindings(
   fuzzer: Fuzzer,
-  placesFor: PlacesOf,
+  placesFor: CallLocator,
   { ignore = [], root, settings }: FuzzOptions & { readonly settings: Linters },
 ): readonly SavedFinding[] {
-  const groups = new Map<string, { readonly found: Case; readonly origin: Origin }>();
+  const groups = new Map<string, { readonly found: FailingCase; readonly origin: Origin }>();
   for (const found of fuzzer.cases.toSorted((a, b) => Number(isWarning(a)) - Number(isWarning(b)))) {
     const { rule, line } = found.fault;
     const places = placesFor(found.seed.call);
-    const origin = originIn(places, line, 0) ?? { file: firstWordsOf(textOf(found.seed.call)), line };
+    const origin = originIn(places, line, 0) ?? { file: previewScript(textOf(found.seed.call)), line };
     const isSilenced =
       ignore.includes(rule) ||
-      settings.isOff(resolve(root, origin.file), rule) ||
+      settings.isRuleOff(resolve(root, origin.file), rule) ||
       isIgnored(textOf(found.seed.call), rule, line) ||
       (places.some(({ kind, name }) => kind === 'file' && name === origin.file) &&
-        isIgnored(readSource(resolve(root, origin.file)), rule, origin.line));
+        isIgnored(readSourceOrEmpty(resolve(root, origin.file)), rule, origin.line));
     const id = `${origin.file}:${origin.line} ${rule}`;
     if (!isSilenced && !groups.has(id)) groups.set(id, { found, origin });
   }
@@ -156,8 +159,8 @@ function collect(
     const places = placesFor(found.seed.call);
     const origins = found.seed.call.source
       .split('\n')
-      .map((_, i) => originIn(places, i + 1, MAX_UNPLACED_LINES) ?? { file: origin.file, line: i + 1 });
-    return { finding: toFinding(shrunk, origin), call: shrunk.changed, origins };
+      .map((_, i) => originIn(places, i + 1, MAX_UNMAPPED_LINES) ?? { file: origin.file, line: i + 1 });
+    return { finding: toFinding(shrunk, origin), call: shrunk.changedCall, origins };
   });
   return saved.sort(
     ({ finding: a }, { finding: b }) =>
@@ -166,7 +169,7 @@ function collect(
 }
 
 /** A comment has no place of its own, so the debugger counts back from a line of code at most this far below it. */
-const MAX_UNPLACED_LINES = 200;
+const MAX_UNMAPPED_LINES = 200;
 
 /** Returns the file and line of a script's line. */
 function originIn(

@@ -10,7 +10,9 @@ import { playCall } from '../play/play.ts';
 import { formatArguments } from '../play/quote-argument.ts';
 import { readFinding, type SavedFinding } from './saved-finding.ts';
 
-function open(id: string): SavedFinding & { readonly scratch: ScratchEngine; readonly summary: string } {
+function openFinding(
+  id: string,
+): SavedFinding & { readonly scratch: ScratchEngine; readonly summary: string } {
   const saved = readFinding(id);
   const scratch = new ScratchEngine(saved.call.compat, 1);
   scratch.load(saved.call);
@@ -19,25 +21,25 @@ function open(id: string): SavedFinding & { readonly scratch: ScratchEngine; rea
 }
 
 export async function debugFinding(id: string): Promise<void> {
-  const { call, origins, scratch, summary } = open(id);
+  const { call, origins, scratch, summary } = openFinding(id);
   const { source, keys, args, random, functionName } = call;
   console.log(summary);
   const view = new View(
     {
       text: source,
       origins,
-      included: new Set(
+      includedFiles: new Set(
         origins
           .slice(1)
           .map(({ file }) => file)
           .filter((file) => file !== origins[0]?.file),
       ),
-      missing: [],
+      includeErrors: [],
     },
     process.stdout,
   );
   const called = { source, keys, args, random, ...(functionName !== undefined && { functionName }) };
-  const script = openDebugger(scratch.engine, called, (text) => view.printed(text));
+  const script = openDebugger(scratch.engine, called, (text) => view.printScriptOutput(text));
   script.move('into', 'forward');
   const lines = new LineReader(process.stdin, process.stdout);
   await new PromptSession(script, view).run(lines);
@@ -46,7 +48,7 @@ export async function debugFinding(id: string): Promise<void> {
 }
 
 export async function playFinding(id: string): Promise<void> {
-  const { call, finding, scratch, summary } = open(id);
+  const { call, finding, scratch, summary } = openFinding(id);
   const input = {
     script: toText(call.source),
     functionName: call.functionName ?? '',

@@ -15,32 +15,33 @@ function pluralise(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-interface Skipped {
-  readonly packaged: number;
-  readonly failed: number;
+interface SkippedSummary {
+  readonly packageScriptCount: number;
+  readonly failedCallCount: number;
   readonly notRun: readonly string[];
-  readonly unrecorded: number;
-  readonly untried: number;
+  readonly unrecordedCount: number;
+  readonly untriedCount: number;
 }
 
 const MAX_NAMES = 3;
 
 export function describeSkipped({
-  packaged,
-  failed,
+  packageScriptCount,
+  failedCallCount,
   notRun,
-  unrecorded,
-  untried,
-}: Skipped): readonly string[] {
+  unrecordedCount,
+  untriedCount,
+}: SkippedSummary): readonly string[] {
   const others = notRun.length > MAX_NAMES ? ` and ${notRun.length - MAX_NAMES} more` : '';
   return [
-    packaged > 0 &&
-      `Skipped ${pluralise(packaged, 'script')} of installed packages. Add --packages to include them.`,
-    failed > 0 && `Skipped ${pluralise(failed, 'call')} that failed without any change.`,
-    unrecorded > 0 &&
-      `Skipped ${pluralise(unrecorded, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
+    packageScriptCount > 0 &&
+      `Skipped ${pluralise(packageScriptCount, 'script')} of installed packages. Add --packages to include them.`,
+    failedCallCount > 0 && `Skipped ${pluralise(failedCallCount, 'call')} that failed without any change.`,
+    unrecordedCount > 0 &&
+      `Skipped ${pluralise(unrecordedCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
     notRun.length > 0 && `No test ran ${notRun.slice(0, MAX_NAMES).join(', ')}${others}.`,
-    untried > 0 && `Ran out of time with ${pluralise(untried, 'replay')} left. Raise --seconds to run them.`,
+    untriedCount > 0 &&
+      `Ran out of time with ${pluralise(untriedCount, 'replay')} left. Raise --seconds to run them.`,
   ].filter((text) => text !== false);
 }
 

@@ -1,7 +1,7 @@
 /** Keeps the findings of the last run on disk, for `tidelock fuzz --debug` and `--play`. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import type { Origin } from '../../embedded/scripting/include/expanded-script.ts';
 import type { FuzzFinding } from '../../script-tools/fuzzer/finding.ts';
@@ -14,25 +14,25 @@ export interface SavedFinding {
   readonly origins: readonly Origin[];
 }
 
-const DIRECTORY = join('node_modules', '.cache', 'tidelock', 'fuzz');
+const FINDINGS_DIRECTORY = join('node_modules', '.cache', 'tidelock', 'fuzz');
 
 /** Replaces the saved findings. A finding's ID is its position, starting at 1. */
 export function saveFindings(findings: readonly SavedFinding[]): void {
   try {
-    rmSync(DIRECTORY, { recursive: true, force: true });
-    if (findings.length > 0) mkdirSync(DIRECTORY, { recursive: true });
+    rmSync(FINDINGS_DIRECTORY, { recursive: true, force: true });
+    if (findings.length > 0) mkdirSync(FINDINGS_DIRECTORY, { recursive: true });
     for (const [i, each] of findings.entries())
-      writeFileSync(join(DIRECTORY, `${i + 1}.json`), JSON.stringify(each));
+      writeFileSync(join(FINDINGS_DIRECTORY, `${i + 1}.json`), JSON.stringify(each));
   } catch (error) {
     console.error(
-      `Warning: --debug and --play won't work, because ${DIRECTORY} can't be written: ${reasonOf(error)}`,
+      `Warning: --debug and --play won't work, because ${FINDINGS_DIRECTORY} can't be written: ${describeSystemError(error)}`,
     );
   }
 }
 
 export function readFinding(id: string): SavedFinding {
   try {
-    return JSON.parse(readFileSync(join(DIRECTORY, `${Number(id)}.json`), 'utf8')) as SavedFinding;
+    return JSON.parse(readFileSync(join(FINDINGS_DIRECTORY, `${Number(id)}.json`), 'utf8')) as SavedFinding;
   } catch {
     throw new Error(`there is no finding ${id} in this directory: run tidelock fuzz -- npm test first`);
   }

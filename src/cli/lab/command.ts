@@ -2,25 +2,25 @@
 import { type Command, Option } from 'commander';
 import { LIMITS } from '../../test-tools/lab/run/plan.ts';
 import {
-  assumptionNames,
-  faultKinds,
-  habitNames,
   integerParser,
-  levelName,
-  libraryName,
-  libraryNames,
-  topologyName,
+  parseAssumptions,
+  parseClientBehaviours,
+  parseFaultKinds,
+  parseLevel,
+  parseLibraryName,
+  parseLibraryNames,
+  parseTopology,
 } from './option.ts';
 
 const MAX_SECONDS = 86_400;
 const MAX_SEEDS = 1e9;
 
-const LIBRARY = 'the lock library to test; `tidelock lab list` shows the choices';
+const LIBRARY_HELP = 'the lock library to test; `tidelock lab list` shows the choices';
 
 /** Imports the actions on first use, because the lab makes up half of this package. */
-const actions = () => import('./actions.ts');
+const importActions = () => import('./actions.ts');
 
-export function addLab(program: Command): void {
+export function addLabCommand(program: Command): void {
   const lab = program
     .command('lab')
     .summary('Test a lock library under simulated faults')
@@ -36,11 +36,11 @@ Examples:
   npx tidelock lab run --library tidelock --seconds 5`,
     );
   lab.commandsGroup('Search for violations:');
-  addRun(lab);
-  addExplore(lab);
-  addCompare(lab);
+  addRunCommand(lab);
+  addExploreCommand(lab);
+  addCompareCommand(lab);
   lab.commandsGroup('Inspect:');
-  addReplay(lab);
+  addReplayCommand(lab);
   lab
     .command('list')
     .summary('List the libraries, faults, assumptions and guarantees')
@@ -48,11 +48,11 @@ Examples:
       'List the libraries that the lab can test and whether they are installed, the values that its options accept, and the guarantees that it checks.',
     )
     .addHelpText('after', '\nExamples:\n  npx tidelock lab list')
-    .action(async () => (await actions()).labList());
+    .action(async () => (await importActions()).labList());
   lab.commandsGroup('Get help:').helpCommand('help [command]', "Show a command's options and examples");
 }
 
-function addRun(lab: Command): void {
+function addRunCommand(lab: Command): void {
   withSearchOptions(
     lab
       .command('run')
@@ -60,7 +60,7 @@ function addRun(lab: Command): void {
       .description(
         'Run a lock library through many random simulations, and shrink each violation of a guarantee to a minimal run.\n\nEach run declares assumptions that the library may rely on, such as a limit on clock drift. A violation while all of them hold is a bug, and tidelock exits with code 1. Otherwise, the report names the assumption that was broken.',
       )
-      .requiredOption('-l, --library <name>', LIBRARY, libraryName),
+      .requiredOption('-l, --library <name>', LIBRARY_HELP, parseLibraryName),
   )
     .addHelpText(
       'after',
@@ -75,23 +75,23 @@ Examples:
   # See what happens when clocks jump further than the library assumes
   npx tidelock lab run --library redlock@5 --faults clock-step --beyond clock-step`,
     )
-    .action(async (words) => (await actions()).labRun(words));
+    .action(async (words) => (await importActions()).labRun(words));
 }
 
-function addExplore(lab: Command): void {
+function addExploreCommand(lab: Command): void {
   lab
     .command('explore')
     .summary('Test one library with every combination of a few late messages')
     .description(
       'Simulate a small run repeatedly, with every combination of up to --late delayed messages. A delay is either just long enough to reorder messages, a fraction of the TTL, or longer than the TTL. Runs with fewer late messages are tried first. Exits with code 1 if it finds a bug.',
     )
-    .requiredOption('-l, --library <name>', LIBRARY, libraryName)
+    .requiredOption('-l, --library <name>', LIBRARY_HELP, parseLibraryName)
     .option('--late <n>', 'maximum number of late messages in a run', integerParser(0, 10), 2)
     .option('-i, --instances <n>', 'number of Redis instances', integerParser(1, LIMITS.instances), 3)
     .option(
       '--topology <name>',
       'single, or sentinel to fail over a master during the run (default: single)',
-      topologyName,
+      parseTopology,
     )
     .option('-c, --clients <n>', 'number of clients', integerParser(1, LIMITS.clients), 2)
     .option('--rounds <n>', 'how many times each client requests the lock', integerParser(1, 1_000), 1)
@@ -99,10 +99,10 @@ function addExplore(lab: Command): void {
     .option('-s, --seconds <n>', 'time limit for the search (default: none)', integerParser(1, MAX_SECONDS))
     .option('--html <file>', 'write an HTML report with a diagram of each violation')
     .addHelpText('after', '\nExamples:\n  npx tidelock lab explore --library tidelock --late 1')
-    .action(async (words) => (await actions()).labExplore(words));
+    .action(async (words) => (await importActions()).labExplore(words));
 }
 
-function addCompare(lab: Command): void {
+function addCompareCommand(lab: Command): void {
   withSearchOptions(
     lab
       .command('compare')
@@ -113,14 +113,14 @@ function addCompare(lab: Command): void {
       .option(
         '--libraries <names>',
         'comma-separated libraries to test (default: all installed ones)',
-        libraryNames,
+        parseLibraryNames,
       ),
   )
     .addHelpText('after', '\nExamples:\n  npx tidelock lab compare --seconds 10 --html matrix.html')
-    .action(async (words) => (await actions()).labCompare(words));
+    .action(async (words) => (await importActions()).labCompare(words));
 }
 
-function addReplay(lab: Command): void {
+function addReplayCommand(lab: Command): void {
   lab
     .command('replay')
     .summary('Reproduce a run from its replay token')
@@ -138,7 +138,7 @@ Examples:
   # With TOKEN set to a replay token from "lab run"
   npx tidelock lab replay "$TOKEN" --html run.html`,
     )
-    .action(async (token, words) => (await actions()).labReplay(token, words));
+    .action(async (token, words) => (await importActions()).labReplay(token, words));
 }
 
 function withSearchOptions(command: Command): Command {
@@ -173,7 +173,7 @@ function withSimulationOptions(command: Command): Command {
     .option(
       '--level <level>',
       'port simulates each Redis call as one message; socket runs a real client over simulated sockets',
-      levelName,
+      parseLevel,
       'port',
     )
     .option(
@@ -184,7 +184,7 @@ function withSimulationOptions(command: Command): Command {
     .option(
       '--topology <name>',
       'layout of each instance: single, sentinel (a master with a replica) or cluster, which requires --level socket (default: single)',
-      topologyName,
+      parseTopology,
     )
     .option(
       '-c, --clients <n>',
@@ -206,7 +206,7 @@ function withSimulationOptions(command: Command): Command {
     .option(
       '--habits <names>',
       'comma-separated client behaviours, such as extends or abandons, or none (default: all except joins, nests, schedules, leads and transfers)',
-      habitNames,
+      parseClientBehaviours,
     );
 }
 
@@ -216,7 +216,7 @@ function withFaultOptions(command: Command): Command {
     .option(
       '--faults <kinds>',
       'comma-separated faults to inject, or none (default: all except snapshot, slow-start, failback and unsubscribe)',
-      faultKinds,
+      parseFaultKinds,
     )
     .option(
       '--data-loss <n>',
@@ -232,7 +232,7 @@ function withFaultOptions(command: Command): Command {
     .option('--clock-step <ms>', "how far the clients' wall clocks may jump", integerParser(0, LIMITS.ms), 0)
     .addOption(
       new Option('--beyond <assumptions>', 'comma-separated assumptions to break on purpose')
-        .argParser(assumptionNames)
+        .argParser(parseAssumptions)
         .default([], 'none'),
     );
 }

@@ -6,7 +6,7 @@ import { type Exploration, explore } from '../../test-tools/lab/search/explore.t
 import { writeTimeline } from '../../test-tools/lab/story/text-timeline.ts';
 import { openLibrary } from './installed-library.ts';
 import { untilInterrupted } from './interrupt.ts';
-import { runCounter } from './progress.ts';
+import { createRunCounter } from './progress.ts';
 import { writeReport } from './write-report.ts';
 
 export interface ExploreFlags {
@@ -28,7 +28,7 @@ export interface ExploreFlags {
 export async function labExplore(flags: ExploreFlags): Promise<void> {
   const { library, late, instances, topology, clients, rounds, ttl: ttlMs, seconds } = flags;
   const adapter = openLibrary(library);
-  const counter = runCounter(library, seconds);
+  const counter = createRunCounter(library, seconds);
   const result = await untilInterrupted((signal) =>
     explore({
       adapter,
@@ -39,7 +39,7 @@ export async function labExplore(flags: ExploreFlags): Promise<void> {
       ...(seconds !== undefined && { seconds }),
     }),
   ).finally(counter.end);
-  console.log(summary(result, flags));
+  console.log(formatSummary(result, flags));
   const findings = result.findings.toSorted(bySeverity);
   const runs = new Map(findings.map((finding) => [finding.token, finding]));
   for (const { history, judged } of runs.values()) console.log(`\n${writeTimeline(history, judged)}`);
@@ -47,23 +47,23 @@ export async function labExplore(flags: ExploreFlags): Promise<void> {
   if (result.findings.some(({ verdict }) => verdict === 'inside')) process.exitCode = 1;
 }
 
-function summary(
+function formatSummary(
   { runs, seconds, isComplete, messages, delaysMs, findings }: Exploration,
   flags: ExploreFlags,
 ) {
   const { library, late, clients, instances } = flags;
   const how = isComplete ? `all ${runs} runs` : `stopped early after ${runs} runs`;
   const head =
-    `${library}, ${clients} clients on ${instances} instances: ${how} with at most ${lateMessages(late)} ` +
+    `${library}, ${clients} clients on ${instances} instances: ${how} with at most ${formatDelayedMessageCount(late)} ` +
     `out of about ${messages}, delayed by ${delaysMs.join(', ')} ms; ${seconds.toFixed(1)} s`;
   if (findings.length === 0) return `${head}\n  all guarantees were kept`;
   const lines = findings.map(
     ({ promise, verdict, late: found, runsUntil }) =>
-      `  ${promise.padEnd(16)} broken ${verdict} the assumptions with ${lateMessages(found.length)}, in run ${runsUntil}`,
+      `  ${promise.padEnd(16)} broken ${verdict} the assumptions with ${formatDelayedMessageCount(found.length)}, in run ${runsUntil}`,
   );
   return [head, ...lines].join('\n');
 }
 
-function lateMessages(count: number): string {
+function formatDelayedMessageCount(count: number): string {
   return `${count} late ${count === 1 ? 'message' : 'messages'}`;
 }

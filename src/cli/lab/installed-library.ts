@@ -18,7 +18,7 @@ export function installedVersion(
   return major === undefined || Number.parseInt(version ?? '', 10) === major ? version : undefined;
 }
 
-export function howToInstall({ install }: KnownLibrary): string {
+export function formatInstallHint({ install }: KnownLibrary): string {
   return `not installed: npm install --save-dev ${install}`;
 }
 
@@ -26,6 +26,6 @@ export function howToInstall({ install }: KnownLibrary): string {
 export function openLibrary(name: string, directory?: string): LabAdapter {
   const library = libraryOf(name);
   if (installedVersion(library, directory) === undefined)
-    throw new Error(`${name} is ${howToInstall(library)}`);
+    throw new Error(`${name} is ${formatInstallHint(library)}`);
   return library.open();
 }

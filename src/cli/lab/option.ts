@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander';
 import { LIBRARIES, libraryOf } from '../../test-tools/lab/adapter/library.ts';
 import type { AssumptionName } from '../../test-tools/lab/check/guarantee/violation.ts';
 import { TOPOLOGIES, type Topology } from '../../test-tools/lab/instance/deployment.ts';
-import { type FaultKind, HABITS, type Habit } from '../../test-tools/lab/run/plan.ts';
+import { CLIENT_BEHAVIOURS, type ClientBehaviour, type FaultKind } from '../../test-tools/lab/run/plan.ts';
 import { FAULT_KINDS } from '../../test-tools/lab/search/plan-text.ts';
 import { SPACE, type SpaceChanges } from '../../test-tools/lab/search/space.ts';
 
@@ -16,7 +16,7 @@ export interface SearchFlags {
   readonly ttl?: number;
   readonly rounds: number;
   readonly faults?: readonly FaultKind[];
-  readonly habits?: readonly Habit[];
+  readonly habits?: readonly ClientBehaviour[];
   readonly beyond: readonly AssumptionName[];
   readonly dataLoss: number;
   /** The deprecated name of `dataLoss`. */
@@ -47,8 +47,8 @@ export const ASSUMPTIONS_BY_FLAG: Readonly<Record<string, AssumptionName>> = {
 
 const US_PER_MS = 1_000;
 
-export function faultKinds(words: string): readonly FaultKind[] {
-  return listOf(words).map((word) => {
+export function parseFaultKinds(words: string): readonly FaultKind[] {
+  return splitList(words).map((word) => {
     const kind = FAULT_ALIASES[word] ?? word;
     if (!(FAULT_KINDS as readonly string[]).includes(kind))
       throw unknownValueError('fault', word, FAULT_KINDS);
@@ -56,16 +56,18 @@ export function faultKinds(words: string): readonly FaultKind[] {
   });
 }
 
-export function habitNames(words: string): readonly Habit[] {
-  return listOf(words).map((word) => {
-    const habit = HABITS.find((one) => one.toLowerCase() === word.replaceAll('-', '').toLowerCase());
-    if (habit === undefined) throw unknownValueError('habit', word, HABITS);
+export function parseClientBehaviours(words: string): readonly ClientBehaviour[] {
+  return splitList(words).map((word) => {
+    const habit = CLIENT_BEHAVIOURS.find(
+      (one) => one.toLowerCase() === word.replaceAll('-', '').toLowerCase(),
+    );
+    if (habit === undefined) throw unknownValueError('habit', word, CLIENT_BEHAVIOURS);
     return habit;
   });
 }
 
-export function assumptionNames(words: string): readonly AssumptionName[] {
-  return listOf(words).map((word) => {
+export function parseAssumptions(words: string): readonly AssumptionName[] {
+  return splitList(words).map((word) => {
     if (word === 'amnesia') return word; // `amnesia` is the deprecated name of `data-loss`.
     const name = Object.hasOwn(ASSUMPTIONS_BY_FLAG, word) ? ASSUMPTIONS_BY_FLAG[word] : undefined;
     if (name === undefined) throw unknownValueError('assumption', word, Object.keys(ASSUMPTIONS_BY_FLAG));
@@ -73,7 +75,7 @@ export function assumptionNames(words: string): readonly AssumptionName[] {
   });
 }
 
-export function libraryName(word: string): string {
+export function parseLibraryName(word: string): string {
   try {
     return libraryOf(word).name;
   } catch {
@@ -85,17 +87,17 @@ export function libraryName(word: string): string {
   }
 }
 
-export function libraryNames(words: string): readonly string[] {
-  return listOf(words).map(libraryName);
+export function parseLibraryNames(words: string): readonly string[] {
+  return splitList(words).map(parseLibraryName);
 }
 
-export function topologyName(word: string): Topology {
+export function parseTopology(word: string): Topology {
   const topology = TOPOLOGIES.find((one) => one === word);
   if (topology === undefined) throw unknownValueError('topology', word, TOPOLOGIES);
   return topology;
 }
 
-export function levelName(word: string): 'port' | 'socket' {
+export function parseLevel(word: string): 'port' | 'socket' {
   if (word !== 'port' && word !== 'socket') throw unknownValueError('level', word, ['port', 'socket']);
   return word;
 }
@@ -128,7 +130,7 @@ export function searchSpaceOf(words: SearchFlags): SpaceChanges {
   };
 }
 
-function listOf(words: string): readonly string[] {
+function splitList(words: string): readonly string[] {
   return words
     .split(',')
     .map((word) => word.trim())

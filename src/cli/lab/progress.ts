@@ -8,20 +8,23 @@ export interface SearchLimits {
   readonly seeds?: number | undefined;
 }
 
-export interface SearchBar {
+export interface SearchProgressBar {
   show(progress: Progress): void;
   end(): void;
 }
 
 const BAR_OPTIONS = { clearOnComplete: true, hideCursor: true, fps: 5 };
-const FORMAT =
+const BAR_FORMAT =
   '{library} {bar} {percentage}% | {seeds} seeds, {rate}/s | {acquisitions} acquisitions | {broken} runs with violations';
 
 /** The bar is drawn on standard error, so that standard output can be piped. */
-export function searchBar(library: string, { seconds, seeds }: SearchLimits): SearchBar {
+export function createSearchProgressBar(
+  library: string,
+  { seconds, seeds }: SearchLimits,
+): SearchProgressBar {
   if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
   const bar = new SingleBar(
-    { ...BAR_OPTIONS, format: FORMAT, stream: process.stderr },
+    { ...BAR_OPTIONS, format: BAR_FORMAT, stream: process.stderr },
     Presets.shades_classic,
   );
   const total = seconds === undefined ? (seeds ?? 1) : seconds * 10;
@@ -40,7 +43,10 @@ export function searchBar(library: string, { seconds, seeds }: SearchLimits): Se
  * Shows a live count of an exploration's runs in the terminal. The total number of runs isn't known in advance, so a
  * progress bar is only drawn if there is a time limit.
  */
-export function runCounter(library: string, seconds?: number): { show(runs: number): void; end(): void } {
+export function createRunCounter(
+  library: string,
+  seconds?: number,
+): { show(runs: number): void; end(): void } {
   if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
   const format = `{library}${seconds === undefined ? '' : ' {bar} {percentage}%'} | {runs} runs | {duration_formatted}`;
   const bar = new SingleBar({ ...BAR_OPTIONS, format, stream: process.stderr }, Presets.shades_classic);

@@ -20,7 +20,7 @@ export async function labRun(flags: RunFlags): Promise<void> {
   const result = await searchLibrary(flags.library, flags);
   const { tally } = result;
   const findings = result.findings.toSorted(bySeverity);
-  console.log(summary(result, flags));
+  console.log(formatSummary(result, flags));
   // Violations of several guarantees may have shrunk to the same run, so print each run once.
   const runs = new Map(findings.map((finding) => [finding.token, finding]));
   for (const { history, judged } of runs.values()) console.log(`\n${writeTimeline(history, judged)}`);
@@ -30,14 +30,14 @@ export async function labRun(flags: RunFlags): Promise<void> {
   if (tally.promises.some(({ outcome }) => outcome === 'inside')) process.exitCode = 1;
 }
 
-function summary({ tally, seconds }: SearchResult, { level, seed }: SearchFlags): string {
+function formatSummary({ tally, seconds }: SearchResult, { level, seed }: SearchFlags): string {
   const { library, runs, acquisitions, promises } = tally;
   const seeds = runs === 0 ? 'no seeds tried' : `seeds ${seed} to ${seed + runs - 1}`;
   const head = `${library} at the ${level} level: ${seeds}, ${acquisitions} acquisitions, ${seconds.toFixed(1)} s`;
-  return [head, ...promises.map((promise) => line(promise, tally))].join('\n');
+  return [head, ...promises.map((promise) => formatGuaranteeLine(promise, tally))].join('\n');
 }
 
-function line(
+function formatGuaranteeLine(
   { promise, outcome, inside, outside, first, about }: PromiseTally,
   { runs }: LibraryTally,
 ): string {

@@ -5,7 +5,7 @@ import { type SearchResult, search } from '../../test-tools/lab/search/search.ts
 import { openLibrary } from './installed-library.ts';
 import { untilInterrupted } from './interrupt.ts';
 import { type SearchFlags, searchSpaceOf } from './option.ts';
-import { searchBar } from './progress.ts';
+import { createSearchProgressBar } from './progress.ts';
 
 /** The default time limit of a search. */
 const DEFAULT_SECONDS = 10;
@@ -15,7 +15,7 @@ export async function searchLibrary(library: string, flags: SearchFlags): Promis
   const { seeds, seed, level, beyond, shrink } = flags;
   const seconds = flags.seconds ?? (seeds === undefined ? DEFAULT_SECONDS : undefined);
   const planOf = planner(await loadFastCheck(), searchSpaceOf(flags));
-  const bar = searchBar(library, { seconds, seeds });
+  const bar = createSearchProgressBar(library, { seconds, seeds });
   try {
     return await untilInterrupted((signal) =>
       search({

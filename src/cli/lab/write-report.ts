@@ -1,6 +1,6 @@
 /** Writes a report to a file, and prints the file's name to standard error. */
 import { writeFile } from 'node:fs/promises';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 
 /**
  * Writes the report to `file`, or does nothing if `file` is undefined.
@@ -9,7 +9,7 @@ import { reasonOf } from '../../base/system-error.ts';
 export async function writeReport(file: string | undefined, text: () => string): Promise<void> {
   if (file === undefined) return;
   await writeFile(file, text()).catch((error: unknown) => {
-    throw new Error(`cannot write ${file}: ${reasonOf(error)}`);
+    throw new Error(`cannot write ${file}: ${describeSystemError(error)}`);
   });
   console.error(`Wrote ${file}`);
 }

@@ -9,12 +9,12 @@ const parseList = (list: string, before: readonly string[] = []): readonly strin
   ...list.split(',').map((text) => text.trim()),
 ];
 
-function readCount(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected an integer of 0 or more.');
   return Number(text);
 }
 
-export function addLint(program: Command): void {
+export function addLintCommand(program: Command): void {
   program
     .command('lint')
     .summary('Find mistakes in scripts without running them')
@@ -43,7 +43,7 @@ export function addLint(program: Command): void {
       parseList,
     )
     .option('-q, --quiet', 'report errors only')
-    .option('--max-warnings <count>', 'exit with code 1 if there are more warnings than this', readCount)
+    .option('--max-warnings <count>', 'exit with code 1 if there are more warnings than this', parseCount)
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
     .addHelpText(
       'after',

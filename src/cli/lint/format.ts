@@ -3,37 +3,37 @@
 import type { RuleName } from '../../script-tools/lint/diagnostic/rule.ts';
 import { RULES } from '../../script-tools/lint/rule-table.ts';
 import type { FileDiagnostic } from '../../script-tools/project/check/file-diagnostic.ts';
-import { annotationOf } from './github.ts';
-import { sarifOf } from './sarif.ts';
+import { formatAnnotation } from './github.ts';
+import { formatSarif } from './sarif.ts';
 
-type Format = (diagnostics: readonly FileDiagnostic[]) => string;
+type Formatter = (diagnostics: readonly FileDiagnostic[]) => string;
 
 const JSON_FIELDS = ['file', 'line', 'column', 'severity', 'rule', 'message'];
 
-const FORMAT_OF = {
-  text: lines(
+const FORMATTERS = {
+  text: createLineFormatter(
     ({ file, line, column, severity, message, rule }) =>
       `${file}:${line}:${column} ${severity} ${message} (${rule})`,
   ),
   json: (diagnostics) => `${JSON.stringify(diagnostics, JSON_FIELDS, 2)}\n`,
-  github: lines((diagnostic) => annotationOf({ ...diagnostic, title: diagnostic.rule })),
-  sarif,
-  checkstyle,
-} satisfies Readonly<Record<string, Format>>;
+  github: createLineFormatter((diagnostic) => formatAnnotation({ ...diagnostic, title: diagnostic.rule })),
+  sarif: formatDiagnosticsAsSarif,
+  checkstyle: formatCheckstyle,
+} satisfies Readonly<Record<string, Formatter>>;
 
-export type FormatName = keyof typeof FORMAT_OF;
-export const FORMATS = Object.keys(FORMAT_OF) as readonly FormatName[];
+export type FormatName = keyof typeof FORMATTERS;
+export const FORMATS = Object.keys(FORMATTERS) as readonly FormatName[];
 
 export function formatDiagnostics(format: FormatName, diagnostics: readonly FileDiagnostic[]): string {
-  return FORMAT_OF[format](diagnostics);
+  return FORMATTERS[format](diagnostics);
 }
 
-function lines(show: (diagnostic: FileDiagnostic) => string): Format {
+function createLineFormatter(show: (diagnostic: FileDiagnostic) => string): Formatter {
   return (diagnostics) => diagnostics.map((diagnostic) => `${show(diagnostic)}\n`).join('');
 }
 
 /** Checkstyle's XML format, which Jenkins, GitLab, reviewdog and others read. */
-function checkstyle(diagnostics: readonly FileDiagnostic[]): string {
+function formatCheckstyle(diagnostics: readonly FileDiagnostic[]): string {
   const files = new Map<string, FileDiagnostic[]>();
   for (const diagnostic of diagnostics)
     files.set(diagnostic.file, [...(files.get(diagnostic.file) ?? []), diagnostic]);
@@ -56,11 +56,11 @@ function escapeXml(text: string): string {
     .replace(/[<>&"'\t\r\n]/g, (each) => `&#${each.charCodeAt(0)};`);
 }
 
-function sarif(diagnostics: readonly FileDiagnostic[]): string {
+function formatDiagnosticsAsSarif(diagnostics: readonly FileDiagnostic[]): string {
   const rules = (Object.keys(RULES) as RuleName[]).map((rule) => ({
     rule,
     text: RULES[rule].summary,
     severity: RULES[rule].severity,
   }));
-  return sarifOf('tidelock lint', rules, diagnostics);
+  return formatSarif('tidelock lint', rules, diagnostics);
 }

@@ -11,13 +11,13 @@ export interface Annotation {
 }
 
 /** Returns the workflow command that creates an annotation. */
-export function annotationOf({ file, line, column = 1, severity, message, title }: Annotation): string {
-  const name = (text: string): string => escaped(text, /[%\r\n:,]/g);
+export function formatAnnotation({ file, line, column = 1, severity, message, title }: Annotation): string {
+  const name = (text: string): string => escapeCharacters(text, /[%\r\n:,]/g);
   const place = `file=${name(file)},line=${line},col=${column},title=${name(title)}`;
-  return `::${severity} ${place}::${escaped(message, /[%\r\n]/g)}`;
+  return `::${severity} ${place}::${escapeCharacters(message, /[%\r\n]/g)}`;
 }
 
-function escaped(text: string, characters: RegExp): string {
+function escapeCharacters(text: string, characters: RegExp): string {
   return text.replace(
     characters,
     (each) => `%${each.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`,

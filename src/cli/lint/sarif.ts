@@ -21,7 +21,7 @@ export interface SarifDiagnostic {
   readonly message: string;
 }
 
-export function sarifOf(
+export function formatSarif(
   tool: string,
   rules: readonly SarifRule[],
   findings: readonly SarifDiagnostic[],
@@ -38,12 +38,12 @@ export function sarifOf(
   const log = {
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
     version: '2.1.0',
-    runs: [{ tool: { driver }, columnKind: 'utf16CodeUnits', results: findings.map(resultOf) }],
+    runs: [{ tool: { driver }, columnKind: 'utf16CodeUnits', results: findings.map(toSarifResult) }],
   };
   return `${JSON.stringify(log, undefined, 2)}\n`;
 }
 
-function resultOf({ rule, severity, message, file, line, column }: SarifDiagnostic): object {
+function toSarifResult({ rule, severity, message, file, line, column }: SarifDiagnostic): object {
   // encodeURI leaves `?` and `#`, which would end the path, and `:`, which could be read as a scheme.
   const uri = isAbsolute(file)
     ? pathToFileURL(file).href

@@ -5,9 +5,9 @@ import { listLocks } from './list.ts';
 import { LockCommand } from './lock-command.ts';
 import { runLocked } from './run.ts';
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
-export function addLock(program: Command): void {
+export function addLockCommand(program: Command): void {
   const command = new LockCommand('lock')
     .copyInheritedSettings(program)
     .passThroughOptions()
@@ -21,11 +21,15 @@ export function addLock(program: Command): void {
     .option(
       '-w, --wait <duration>',
       'how long to wait for the lock, such as 30s or 5m (default: no limit)',
-      duration,
+      parseDuration,
     )
     .option('-n, --no-wait', 'fail immediately if someone else holds the lock')
-    .option('--ttl <duration>', 'how long the lock stays held if this process dies (default: 10s)', duration)
-    .option('--max-hold <duration>', 'stop the command if it runs for longer than this', duration)
+    .option(
+      '--ttl <duration>',
+      'how long the lock stays held if this process dies (default: 10s)',
+      parseDuration,
+    )
+    .option('--max-hold <duration>', 'stop the command if it runs for longer than this', parseDuration)
     .option('--label <text>', 'the holder name that `tidelock locks` shows (default: hostname:pid)')
     .option(
       '--leave-background',
@@ -57,7 +61,7 @@ Examples:
     .action(runLocked);
 }
 
-export function addLocks(program: Command): void {
+export function addLocksCommand(program: Command): void {
   const command = program
     .command('locks')
     .summary('List the locks that are currently held')
@@ -84,9 +88,9 @@ function addServerOptions(command: Command): Command {
 }
 
 /** Parses a duration into milliseconds. A number without a unit means seconds, as in flock. */
-function duration(text: string): number {
+function parseDuration(text: string): number {
   const [, amount, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text) ?? [];
   if (amount === undefined)
     throw new InvalidArgumentError('Expected a duration, such as 500ms, 30s, 5m or 1h.');
-  return Math.round(Number(amount) * (UNIT_MS[unit] ?? 1));
+  return Math.round(Number(amount) * (MS_BY_UNIT[unit] ?? 1));
 }

@@ -2,7 +2,7 @@
 import type { LockHolder } from '../../locks/redlock/job/inspect.ts';
 
 export function describeHolder({ label, readers }: LockHolder): string {
-  const name = printable(label) || '-';
+  const name = escapeControlCharacters(label) || '-';
   return readers === 0 ? name : `${name} (${readers} ${readers === 1 ? 'reader' : 'readers'})`;
 }
 
@@ -17,7 +17,7 @@ export function formatTable(rows: readonly (readonly string[])[]): string {
 }
 
 /** Escapes the characters that a terminal would act on. */
-export function printable(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text.replace(
     /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -4,9 +4,9 @@ import type { Quorum } from '../../locks/redlock/core/quorum.ts';
 import { holderOf, type LockHolder } from '../../locks/redlock/job/inspect.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
-import { describeHolder, formatTable, printable } from './format.ts';
+import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';
 import { readServer, type ServerContents } from './scan.ts';
-import { type LockServer, type ServerOptions, serversOf } from './server.ts';
+import { createLockServers, type LockServer, type ServerOptions } from './server.ts';
 
 interface ListOptions extends ServerOptions {
   readonly json?: boolean;
@@ -27,22 +27,22 @@ interface ScheduleRow {
 
 export async function listLocks(options: ListOptions): Promise<void> {
   const { prefix } = options;
-  const servers = serversOf(options);
+  const servers = createLockServers(options);
   // This only validates the prefix and the list of servers. Restart detection is off, because it would write.
   const { quorum } = new QuorumLocks(
     servers.map(({ instance }) => instance),
     { prefix, restart: 'nothing' },
   );
   try {
-    const contents = await readQuorum(servers, prefix, quorum);
-    console.log(format(locksIn(contents, prefix, quorum), schedulesIn(contents), options));
+    const contents = await readFromQuorum(servers, prefix, quorum);
+    console.log(formatListing(locksIn(contents, prefix, quorum), schedulesIn(contents), options));
   } finally {
     for (const server of servers) server.close();
   }
 }
 
 /** @throws Error if fewer than a quorum of the servers can be read */
-async function readQuorum(
+async function readFromQuorum(
   servers: readonly LockServer[],
   prefix: string,
   { votes }: Quorum,
@@ -79,7 +79,11 @@ function sortedKeys(maps: readonly ReadonlyMap<string, unknown>[]): readonly str
   return [...new Set(maps.flatMap((map) => [...map.keys()]))].sort();
 }
 
-function format(locks: readonly LockRow[], schedules: readonly ScheduleRow[], options: ListOptions): string {
+function formatListing(
+  locks: readonly LockRow[],
+  schedules: readonly ScheduleRow[],
+  options: ListOptions,
+): string {
   if (options.json === true) return JSON.stringify(options.schedules ? schedules : locks, undefined, 2);
   if (options.schedules === true) return formatSchedules(schedules);
   return formatLocks(locks) + (schedules.length === 0 ? '' : `\n\n${formatSchedules(schedules)}`);
@@ -90,7 +94,7 @@ function formatLocks(rows: readonly LockRow[]): string {
   return formatTable([
     ['NAME', 'HOLDER', 'TOKEN', 'EXPIRES IN'],
     ...rows.map((row) => [
-      printable(row.name) + (row.slot === undefined ? '' : ` (permit ${row.slot})`),
+      escapeControlCharacters(row.name) + (row.slot === undefined ? '' : ` (permit ${row.slot})`),
       describeHolder(row),
       String(row.token),
       Number.isFinite(row.remainingMs) ? `${(row.remainingMs / 1_000).toFixed(1)} s` : 'never',
@@ -102,6 +106,6 @@ function formatSchedules(rows: readonly ScheduleRow[]): string {
   if (rows.length === 0) return 'No jobs have a schedule.';
   return formatTable([
     ['JOB', 'NEXT DUE'],
-    ...rows.map(({ name, dueAtMs }) => [printable(name), new Date(dueAtMs).toISOString()]),
+    ...rows.map(({ name, dueAtMs }) => [escapeControlCharacters(name), new Date(dueAtMs).toISOString()]),
   ]);
 }

@@ -8,7 +8,7 @@ export class LockCommand extends Command {
     const [name, ...rest] = first.operands;
     if (name === undefined || isAfterSeparator(args, first.operands)) return first;
     const { operands, unknown } = super.parseOptions(rest);
-    if (!isAfterSeparator(rest, operands)) this.#refuseOwnOptions(operands);
+    if (!isAfterSeparator(rest, operands)) this.#rejectAmbiguousOptions(operands);
     return { operands: [name, ...operands], unknown };
   }
 
@@ -16,7 +16,7 @@ export class LockCommand extends Command {
    * Without `--`, an option such as `-n` could be meant for either program, and a wrong guess is harmful both ways:
    * rsync would lose its dry run, or the lock would be taken on another server.
    */
-  #refuseOwnOptions([command, ...args]: readonly string[]): void {
+  #rejectAmbiguousOptions([command, ...args]: readonly string[]): void {
     const isOwn = (word: string) =>
       word === '--' ||
       this.options.some(({ long, short }) => word.split('=')[0] === long || word.slice(0, 2) === short);

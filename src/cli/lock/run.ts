@@ -13,10 +13,10 @@ import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { fail } from '../terminal/output.ts';
 import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
-import { describeHolder, printable } from './format.ts';
+import { describeHolder, escapeControlCharacters } from './format.ts';
 import { JobStopped, supervise } from './job/supervise.ts';
 import { Watchdog } from './job/watchdog.ts';
-import { type ServerOptions, serversOf } from './server.ts';
+import { createLockServers, type ServerOptions } from './server.ts';
 
 /** The options of `tidelock lock`. Durations are in milliseconds. */
 interface RunOptions extends ServerOptions {
@@ -29,7 +29,7 @@ interface RunOptions extends ServerOptions {
 }
 
 /** Exit codes from sysexits.h. */
-const EXIT = { unavailable: 69, lost: 70, held: 75 };
+const EXIT_CODES = { unavailable: 69, lost: 70, held: 75 };
 const REPORT_WAIT_AFTER_MS = 1_000;
 
 export async function runLocked(
@@ -39,7 +39,7 @@ export async function runLocked(
 ): Promise<void> {
   const { prefix, ttl, maxHold, label } = options;
   if (maxHold !== undefined) checkInteger('maxHoldMs', maxHold, MIN_TTL_MS, MAX_DURATION_MS);
-  const servers = serversOf(options);
+  const servers = createLockServers(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
     { prefix, ...(label !== undefined && { label }), ...(ttl !== undefined && { ttlMs: ttl }) },
@@ -59,7 +59,7 @@ export async function runLocked(
       ttlMs: locks.context.settings.ttlMs,
       watchdog,
       maxHoldMs: maxHold,
-      leavesBackground: options.leaveBackground === true,
+      leavesBackgroundRunning: options.leaveBackground === true,
       onBackground: (pids) => reportBackground(pids, options),
     });
   } catch (error) {
@@ -85,8 +85,8 @@ async function acquire(
   const terms: LockOptions = { signal, ...(hasLimit && { waitMs: Number(wait) }) };
   let isWaiting = quiet !== true;
   const timer = setTimeout(async () => {
-    const obstacle = await describeObstacle(locks, name);
-    if (isWaiting) console.error(`Waiting for the lock on ${printable(name)}${obstacle}`);
+    const obstacle = await describeAcquireFailure(locks, name);
+    if (isWaiting) console.error(`Waiting for the lock on ${escapeControlCharacters(name)}${obstacle}`);
   }, REPORT_WAIT_AFTER_MS);
   try {
     // If `--wait` sets no time limit, retry for as long as someone else holds the lock. Any other error, such as a
@@ -105,7 +105,7 @@ async function acquire(
 }
 
 /** Returns the end of a sentence about a lock that can't be acquired. */
-function describeObstacle(locks: QuorumLocks, name: string): Promise<string> {
+function describeAcquireFailure(locks: QuorumLocks, name: string): Promise<string> {
   return inspect(locks, name).then(
     (holder) => (holder === undefined ? '' : `, which is held by ${describeHolder(holder)}`),
     () => ', because Redis is unavailable or in its grace period',
@@ -123,7 +123,7 @@ async function reportFailure(error: unknown, locks: QuorumLocks, name: string): 
   const isHeld = error instanceof LockUnavailable && error.isContention;
   const holder = isHeld ? await inspect(locks, name).catch(() => undefined) : undefined;
   fail(isHeld && holder !== undefined ? `${error.message}; it is held by ${describeHolder(holder)}` : error);
-  if (error instanceof LockUnavailable) process.exitCode = isHeld ? EXIT.held : EXIT.unavailable;
-  if (error instanceof JobStopped || error instanceof LockLost) process.exitCode = EXIT.lost;
+  if (error instanceof LockUnavailable) process.exitCode = isHeld ? EXIT_CODES.held : EXIT_CODES.unavailable;
+  if (error instanceof JobStopped || error instanceof LockLost) process.exitCode = EXIT_CODES.lost;
   if (error instanceof CommandNotStarted) process.exitCode = error.exitCode;
 }

@@ -2,7 +2,7 @@
  * Reads the locks and schedules of one server or cluster. It uses plain commands instead of peek.lua, because a
  * read-only user (`+@read`) may not run scripts.
  */
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { keysOf, parseLockKey } from '../../locks/redlock/core/key.ts';
 import { extractLabel, type HolderReport } from '../../locks/redlock/job/inspect.ts';
 import { permitKeysOf } from '../../locks/redlock/kind/semaphore.ts';
@@ -24,7 +24,7 @@ interface Node {
 
 const KEYS_PER_SCAN = 1_000;
 /** The member of a read lock that stands for a waiting writer. */
-const WAITING_WRITER = '!';
+const WAITING_WRITER_MEMBER = '!';
 
 /** @throws Error that says why the server can't be read */
 export async function readServer(server: LockServer, prefix: string): Promise<ServerContents> {
@@ -63,7 +63,9 @@ async function scan({ server, address, prefix }: Node, cursor: string): Promise<
     // The server has just answered MGET. Proxies reply to an unsupported command with ERR, or close the connection.
     const mayBeProxy = cursor === '0' && (!(error instanceof ServerError) || error.code === 'ERR');
     const advice = mayBeProxy ? `. ${PROXY_ADVICE}` : '';
-    throw new Error(`SCAN failed on ${address ?? server.instance.name}: ${reasonOf(error)}${advice}`);
+    throw new Error(
+      `SCAN failed on ${address ?? server.instance.name}: ${describeSystemError(error)}${advice}`,
+    );
   })) as [string, string[]];
 }
 
@@ -77,22 +79,22 @@ async function readLocks(node: Node, found: readonly string[]): Promise<readonly
     if (lock === undefined) return [];
     return lock.slot === undefined ? keysOf(prefix, lock.name) : permitKeysOf(prefix, lock.name, lock.slot);
   });
-  const values = await readEach<(string | null)[]>(
+  const values = await runPipeline<(string | null)[]>(
     node,
     keys.map(({ lock, counter }) => ['MGET', lock, counter]),
   );
-  const ttls = await readEach<number>(
+  const ttls = await runPipeline<number>(
     node,
     keys.map(({ lock }) => ['PTTL', lock]),
   );
   // MGET returns nil for a read lock, which is a sorted set.
   const shared = keys.filter((_, index) => values[index]?.[0] === null);
-  const members = await readEach<string[]>(
+  const members = await runPipeline<string[]>(
     node,
     shared.map(({ lock }) => ['ZRANGE', lock, '0', '-1', 'WITHSCORES']),
   );
   const membersOf = new Map(shared.map((each, index) => [each, members[index]]));
-  const nowMs = shared.length === 0 ? 0 : await timeOf(node);
+  const nowMs = shared.length === 0 ? 0 : await readServerTime(node);
   return keys.map((each, index) => {
     const [holder, counter] = values[index] ?? [];
     return [
@@ -117,7 +119,8 @@ function sharedHolder(members: readonly string[], token: number, nowMs: number):
   const readers = members
     .map((value, index) => ({ value, remainingMs: Number(members[index + 1]) - nowMs }))
     .filter(
-      ({ value, remainingMs }, index) => index % 2 === 0 && value !== WAITING_WRITER && remainingMs > 0,
+      ({ value, remainingMs }, index) =>
+        index % 2 === 0 && value !== WAITING_WRITER_MEMBER && remainingMs > 0,
     );
   const last = readers.at(-1);
   return last === undefined
@@ -128,7 +131,7 @@ function sharedHolder(members: readonly string[], token: number, nowMs: number):
 async function readSchedules(node: Node, found: readonly string[]): Promise<readonly [string, number][]> {
   const prefix = `${node.prefix}due:`;
   const jobs = found.flatMap((key) => parseLockKey(prefix, key) ?? []);
-  const times = await readEach<string | null>(
+  const times = await runPipeline<string | null>(
     node,
     jobs.map(({ name }) => ['GET', keysOf(prefix, name).lock]),
   );
@@ -138,7 +141,7 @@ async function readSchedules(node: Node, found: readonly string[]): Promise<read
 }
 
 /** Runs a pipeline. The result is undefined for a key of another type. */
-async function readEach<T>(
+async function runPipeline<T>(
   { server, address }: Node,
   requests: readonly (readonly string[])[],
 ): Promise<readonly (T | undefined)[]> {
@@ -150,7 +153,7 @@ async function readEach<T>(
 }
 
 /** Returns the server's time, or the local time if this user may not call TIME. */
-async function timeOf({ server, address }: Node): Promise<number> {
+async function readServerTime({ server, address }: Node): Promise<number> {
   const [time] = await server.callAll([['TIME']], address);
   return Array.isArray(time) ? Number(time[0]) * 1_000 + Math.floor(Number(time[1]) / 1_000) : Date.now();
 }

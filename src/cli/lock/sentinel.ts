@@ -1,10 +1,10 @@
 /** Finds a master through Redis Sentinel, following https://redis.io/docs/latest/develop/reference/sentinel-clients/. */
 import { fromText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
-import { reasonOf } from '../../base/system-error.ts';
-import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
+import { describeSystemError } from '../../base/system-error.ts';
+import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerUrl, type ServerUrl } from '../data/server-url.ts';
-import { decoded } from '../terminal/redaction.ts';
+import { tryDecodeUri } from '../terminal/redaction.ts';
 
 export interface SentinelGroup {
   readonly name: string;
@@ -30,7 +30,7 @@ export function parseSentinelUrl(text: string): SentinelGroup | undefined {
   const sentinels = hosts
     .split(',')
     .map((host) => parseServerUrl(`${scheme}://${host}${/:\d+$/.test(host) ? '' : `:${DEFAULT_PORT}`}`));
-  return { name: decoded(name), sentinels, masterUrl: `${scheme}://${credentials}${db}` };
+  return { name: tryDecodeUri(name), sentinels, masterUrl: `${scheme}://${credentials}${db}` };
 }
 
 export class Sentinels {
@@ -40,9 +40,9 @@ export class Sentinels {
   /** The sentinel that answered last comes first. */
   #sentinels: readonly ServerUrl[];
   /** The open connection to each sentinel. */
-  readonly #remotes = new Map<ServerUrl, Remote>();
+  readonly #connections = new Map<ServerUrl, RemoteConnection>();
   /** The running search, which callers share, because a connection handles one call at a time. */
-  #search: Promise<ServerUrl> | undefined;
+  #pendingMasterLookup: Promise<ServerUrl> | undefined;
   #isClosed = false;
 
   /** @param master the credentials and database to use on the master */
@@ -58,78 +58,80 @@ export class Sentinels {
    * writes for a while, so waiting for it to close the connection isn't enough.
    * @throws Error if no sentinel knows the master, or the server isn't a master
    */
-  async connectToMaster(signal: AbortSignal): Promise<Remote> {
+  async connectToMaster(signal: AbortSignal): Promise<RemoteConnection> {
     const url = await this.#findMaster();
     signal.throwIfAborted();
     const remote = await connect(url, this.#tls, signal);
     const timer = setInterval(async () => {
-      const { shown } = await this.#findMaster().catch(() => url);
-      if (shown !== url.shown) remote.close();
+      const { displayAddress } = await this.#findMaster().catch(() => url);
+      if (displayAddress !== url.displayAddress) remote.close();
     }, CHECK_EVERY_MS).unref();
     remote.onClose(() => clearInterval(timer));
     // A user who may not call ROLE gets an error reply, and has to trust the sentinel.
     const role = await remote.call([fromText('ROLE')]);
     if (!Array.isArray(role) || role[0] === 'master') return remote;
     remote.close();
-    throw new Error(`the sentinels name ${url.shown} as the master of ${this.#name}, but it is not a master`);
+    throw new Error(
+      `the sentinels name ${url.displayAddress} as the master of ${this.#name}, but it is not a master`,
+    );
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const remote of this.#remotes.values()) remote.close();
+    for (const remote of this.#connections.values()) remote.close();
   }
 
   #findMaster(): Promise<ServerUrl> {
-    this.#search ??= this.#askEach().finally(() => {
-      this.#search = undefined;
+    this.#pendingMasterLookup ??= this.#querySentinels().finally(() => {
+      this.#pendingMasterLookup = undefined;
     });
-    return this.#search;
+    return this.#pendingMasterLookup;
   }
 
-  async #askEach(): Promise<ServerUrl> {
+  async #querySentinels(): Promise<ServerUrl> {
     const problems: string[] = [];
     for (const sentinel of this.#sentinels) {
       try {
-        const master = await this.#ask(sentinel);
+        const master = await this.#querySentinel(sentinel);
         this.#sentinels = [sentinel, ...this.#sentinels.filter((other) => other !== sentinel)];
         return master;
       } catch (error) {
-        problems.push(`${sentinel.shown}: ${reasonOf(error)}`);
+        problems.push(`${sentinel.displayAddress}: ${describeSystemError(error)}`);
       }
     }
     throw new Error(`no sentinel named the master of ${this.#name} (${problems.join('; ')})`);
   }
 
-  async #ask(sentinel: ServerUrl): Promise<ServerUrl> {
+  async #querySentinel(sentinel: ServerUrl): Promise<ServerUrl> {
     const timeout = new AbortController();
     const timer = setTimeout(() => {
       timeout.abort();
-      this.#remotes.get(sentinel)?.close();
+      this.#connections.get(sentinel)?.close();
     }, TIMEOUT_MS);
     try {
-      const remote = await this.#remoteOf(sentinel, timeout.signal);
+      const remote = await this.#connectionTo(sentinel, timeout.signal);
       const reply = await remote.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', this.#name].map(fromText));
       if (reply instanceof ErrorReply)
-        throw new Error(reply.text.startsWith('NOAUTH') ? NEEDS_PASSWORD : reply.text);
+        throw new Error(reply.text.startsWith('NOAUTH') ? NEEDS_PASSWORD_MESSAGE : reply.text);
       if (!Array.isArray(reply)) throw new Error('it monitors no master with this name');
       const [host = '', port] = reply.map(String);
-      return { ...this.#master, shown: `${host}:${port}`, address: { host, port: Number(port) } };
+      return { ...this.#master, displayAddress: `${host}:${port}`, address: { host, port: Number(port) } };
     } finally {
       clearTimeout(timer);
     }
   }
 
-  async #remoteOf(sentinel: ServerUrl, signal: AbortSignal): Promise<Remote> {
-    const known = this.#remotes.get(sentinel);
+  async #connectionTo(sentinel: ServerUrl, signal: AbortSignal): Promise<RemoteConnection> {
+    const known = this.#connections.get(sentinel);
     if (known?.isOpen() === true) return known;
     if (this.#isClosed) throw new Error('the connection is closed');
     const password = process.env.TIDELOCK_SENTINEL_AUTH;
     const remote = await connect(password ? { ...sentinel, password } : sentinel, this.#tls, signal);
-    this.#remotes.set(sentinel, remote);
+    this.#connections.set(sentinel, remote);
     if (!this.#isClosed) return remote;
     remote.close();
     throw new Error('the connection is closed');
   }
 }
 
-const NEEDS_PASSWORD = 'it needs a password; set TIDELOCK_SENTINEL_AUTH';
+const NEEDS_PASSWORD_MESSAGE = 'it needs a password; set TIDELOCK_SENTINEL_AUTH';

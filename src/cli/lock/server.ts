@@ -7,8 +7,8 @@ import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { serverQueriesOf } from '../../client/appendfsync.ts';
 import type { Instance } from '../../client/instance.ts';
 import { isNoScript } from '../../client/normalise-reply.ts';
-import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
-import { type ServerUrl, serverOf } from '../data/server-url.ts';
+import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
+import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { parseSentinelUrl, Sentinels } from './sentinel.ts';
 
 export interface ServerOptions extends TlsOptions {
@@ -30,7 +30,7 @@ export class ServerError extends Error {
 
 /** A connection that doesn't answer within this time is replaced. */
 const TIMEOUT_MS = 5_000;
-const REDIRECTION = /^(MOVED|ASK) \d+ (\S+)/;
+const REDIRECTION_PATTERN = /^(MOVED|ASK) \d+ (\S+)/;
 const MAX_REDIRECTIONS = 5;
 const RECONNECT_MS = 50;
 
@@ -40,7 +40,7 @@ export class LockServer {
   readonly #tls: TlsOptions;
   readonly #sentinels: Sentinels | undefined;
   /** The open connections, by `host:port`. */
-  readonly #remotes = new Map<string, Remote>();
+  readonly #connections = new Map<string, RemoteConnection>();
   /** Serialises requests, because a connection handles only one at a time. */
   #queue: Promise<unknown> = Promise.resolve();
   #onReconnect = (): void => {};
@@ -54,7 +54,7 @@ export class LockServer {
     this.#url = url;
     this.#tls = tls;
     this.instance = {
-      name: url.shown,
+      name: url.displayAddress,
       evaluate: async ({ sha1, source }, keys, args) => {
         const command = [String(keys.length), ...keys, ...args];
         return this.call(['EVALSHA', sha1, ...command]).catch((error: unknown) =>
@@ -73,12 +73,15 @@ export class LockServer {
    * @param node the `host:port` of a cluster node; defaults to the server in the URL
    * @throws Error if the connection fails or the reply is an error
    */
-  call(command: readonly string[], node = this.#url.shown): Promise<unknown> {
+  call(command: readonly string[], node = this.#url.displayAddress): Promise<unknown> {
     return this.#enqueue(() => this.#callWithRedirects(command, node));
   }
 
   /** Like `call`, for a pipeline. A command that gets an error reply has a ServerError as its result. */
-  callAll(requests: readonly (readonly string[])[], node = this.#url.shown): Promise<readonly unknown[]> {
+  callAll(
+    requests: readonly (readonly string[])[],
+    node = this.#url.displayAddress,
+  ): Promise<readonly unknown[]> {
     return this.#enqueue(async () => {
       const results: unknown[] = [];
       for (const [index, reply] of (requests.length === 0
@@ -86,7 +89,7 @@ export class LockServer {
         : await this.#send(requests, node)
       ).entries()) {
         if (!(reply instanceof ErrorReply)) results.push(toPlainValue(reply));
-        else if (REDIRECTION.test(reply.text))
+        else if (REDIRECTION_PATTERN.test(reply.text))
           results.push(await this.#callWithRedirects(requests[index] ?? [], node));
         else results.push(new ServerError(reply));
       }
@@ -97,7 +100,7 @@ export class LockServer {
   close(): void {
     this.#isClosed = true;
     this.#sentinels?.close();
-    for (const remote of this.#remotes.values()) remote.close();
+    for (const remote of this.#connections.values()) remote.close();
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
@@ -111,7 +114,7 @@ export class LockServer {
     for (let redirections = 0; ; redirections++) {
       const [reply = null] = await this.#send([command], node);
       if (!(reply instanceof ErrorReply)) return toPlainValue(reply);
-      const [, kind, target = ''] = REDIRECTION.exec(reply.text) ?? [];
+      const [, kind, target = ''] = REDIRECTION_PATTERN.exec(reply.text) ?? [];
       if (kind === undefined || redirections === MAX_REDIRECTIONS) throw new ServerError(reply);
       node = target;
       if (kind === 'ASK') await this.#send([['ASKING']], node);
@@ -123,7 +126,7 @@ export class LockServer {
     const stalled = new AbortController();
     const timer = setTimeout(() => stalled.abort(), TIMEOUT_MS);
     try {
-      const remote = await this.#remoteOf(node, stalled.signal);
+      const remote = await this.#connectionTo(node, stalled.signal);
       stalled.signal.addEventListener('abort', () => remote.close());
       return await remote.callAll(requests.map((command) => command.map(fromText)));
     } catch (error) {
@@ -133,14 +136,14 @@ export class LockServer {
     }
   }
 
-  async #remoteOf(node: string, signal: AbortSignal): Promise<Remote> {
-    const known = this.#remotes.get(node);
+  async #connectionTo(node: string, signal: AbortSignal): Promise<RemoteConnection> {
+    const known = this.#connections.get(node);
     if (known?.isOpen() === true) return known;
     this.#hasLostConnection ||= known !== undefined;
     const remote = await (this.#sentinels?.connectToMaster(signal) ??
       connect(this.#urlOf(node), this.#tls, signal));
-    this.#remotes.set(node, remote);
-    if (node === this.#url.shown) remote.onClose(() => this.#reconnectSoon());
+    this.#connections.set(node, remote);
+    if (node === this.#url.displayAddress) remote.onClose(() => this.#reconnectSoon());
     if (this.#isClosed) remote.close();
     if (this.#hasLostConnection) this.#onReconnect();
     this.#hasLostConnection = false;
@@ -163,22 +166,22 @@ export class LockServer {
    * original host.
    */
   #urlOf(node: string): ServerUrl {
-    const { address, shown } = this.#url;
-    if (node === shown) return this.#url;
+    const { address, displayAddress } = this.#url;
+    if (node === displayAddress) return this.#url;
     const at = node.lastIndexOf(':');
     const host = node.slice(0, at) || ('host' in address ? address.host : 'localhost');
-    return { ...this.#url, shown: node, address: { host, port: Number(node.slice(at + 1)) } };
+    return { ...this.#url, displayAddress: node, address: { host, port: Number(node.slice(at + 1)) } };
   }
 }
 
 /** @throws Error for an invalid URL */
-export function serversOf(options: ServerOptions): readonly LockServer[] {
+export function createLockServers(options: ServerOptions): readonly LockServer[] {
   const urls = options.url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
   const use = { option: '--url', authWarning: options.authWarning && options.url !== undefined };
   return urls.map((url) => {
     const group = parseSentinelUrl(url);
-    if (group === undefined) return new LockServer(serverOf(url, use), options);
-    const master = { ...serverOf(group.masterUrl, use), shown: group.name };
+    if (group === undefined) return new LockServer(parseServerOption(url, use), options);
+    const master = { ...parseServerOption(group.masterUrl, use), displayAddress: group.name };
     return new LockServer(master, options, new Sentinels(group, master, options));
   });
 }

@@ -1,8 +1,8 @@
 /** The `lsp` subcommand. */
 import { type Command, Option } from 'commander';
-import { serveLanguage } from './serve.ts';
+import { serveLsp } from './serve.ts';
 
-export function addLsp(program: Command): void {
+export function addLspCommand(program: Command): void {
   program
     .command('lsp')
     .summary('Start the language server')
@@ -18,5 +18,5 @@ Examples:
   # Set this as the language server command in your editor
   npx tidelock lsp --stdio`,
     )
-    .action(() => serveLanguage()); // The arrow function lets the build defer loading the language server until this subcommand runs.
+    .action(() => serveLsp()); // The arrow function lets the build defer loading the language server until this subcommand runs.
 }

@@ -7,7 +7,7 @@ import { boundYoungGeneration } from '../serve/young-generation.ts';
  * Resolves immediately. The connection keeps the process alive until the editor closes it.
  * @throws Error if standard input is a terminal
  */
-export async function serveLanguage(): Promise<void> {
+export async function serveLsp(): Promise<void> {
   if (process.stdin.isTTY)
     throw new Error(
       'the language server is started by your editor, not from a terminal: see docs/script-tools/editors.md for the setup',

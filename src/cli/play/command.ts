@@ -1,10 +1,10 @@
 /** The `play` subcommand and its options. */
 import type { Command } from 'commander';
 import { beforeOption, dataOption } from '../terminal/data-option.ts';
-import { port } from '../terminal/port.ts';
+import { parsePort } from '../terminal/port.ts';
 import { isDirectory, type PlayOptions, play } from './play.ts';
 
-export function addPlay(program: Command): void {
+export function addPlayCommand(program: Command): void {
   program
     .command('play')
     .summary('Edit, run and debug scripts in your browser')
@@ -18,7 +18,7 @@ export function addPlay(program: Command): void {
     .addOption(dataOption())
     .addOption(beforeOption())
     .option('-l, --last', 'reopen the script call that was captured the last time you passed a command')
-    .option('-p, --port <port>', 'port to listen on at 127.0.0.1; 0 picks a free one', port, 0)
+    .option('-p, --port <port>', 'port to listen on at 127.0.0.1; 0 picks a free one', parsePort, 0)
     .passThroughOptions() // Options that follow a command belong to that command.
     .addHelpText(
       'after',
@@ -36,7 +36,7 @@ Examples:
   npx tidelock play npm test`,
     )
     .action((words: readonly string[], _options, command: Command) =>
-      play(withoutOptions(words, command), command.opts<PlayOptions>()),
+      play(consumeTrailingOptions(words, command), command.opts<PlayOptions>()),
     );
 }
 
@@ -44,7 +44,7 @@ Examples:
  * If the first argument is a directory, parses the options after it and returns the remaining arguments. Options after
  * a script or a command aren't parsed, because they belong to that script or command.
  */
-function withoutOptions(words: readonly string[], command: Command): readonly string[] {
+function consumeTrailingOptions(words: readonly string[], command: Command): readonly string[] {
   const [first, ...rest] = words;
   if (first === undefined || rest.length === 0 || !isDirectory(first)) return words;
   const { operands, unknown } = command.parseOptions(rest);

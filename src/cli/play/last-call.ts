@@ -27,16 +27,16 @@ interface CapturedCall {
 /** A debugger front end that runs each script to its end, and remembers the call to open in the playground. */
 class CallCapturer implements DebuggerFrontEnd {
   readonly breakpoints = new Breakpoints();
-  seen: CapturedCall | undefined;
+  capturedCall: CapturedCall | undefined;
 
-  open(call: WaitingCall, source: CallSource): CallListener {
+  beginCall(call: WaitingCall, source: CallSource): CallListener {
     return {
       print: () => {},
       stopped: async (script) => {
         runToEnd(script);
         const hasFailed = script.reply instanceof ErrorReply;
-        if (hasFailed || this.seen?.hasFailed !== true)
-          this.seen = { call, source, data: readFileSync(call.data), hasFailed };
+        if (hasFailed || this.capturedCall?.hasFailed !== true)
+          this.capturedCall = { call, source, data: readFileSync(call.snapshotPath), hasFailed };
         return 'go on';
       },
     };
@@ -57,19 +57,21 @@ const LAST_CALL_FILE = join('node_modules', '.cache', 'tidelock', 'last-call.jso
  */
 export async function captureLastCall(command: readonly string[], root = '.'): Promise<Project> {
   const watcher = new CallCapturer();
-  const { remark } = await runDebugged(command, watcher, { cwd: root });
-  const { seen } = watcher;
-  if (seen === undefined) throw new Error(remark ?? 'No script was called.');
+  const { explanation } = await runDebugged(command, watcher, { cwd: root });
+  const { capturedCall } = watcher;
+  if (capturedCall === undefined) throw new Error(explanation ?? 'No script was called.');
   console.log(
-    seen.hasFailed
+    capturedCall.hasFailed
       ? 'Opening the last script call that failed.'
       : 'No script call failed, so opening the last one.',
   );
-  const name = seen.source.isForeign ? undefined : relative(root, seen.source.label).replaceAll('\\', '/');
+  const name = capturedCall.source.isOutsideProject
+    ? undefined
+    : relative(root, capturedCall.source.label).replaceAll('\\', '/');
   const project = {
-    ...(await projectOf(seen)),
+    ...(await projectOf(capturedCall)),
     ...(name && { name }),
-    caller: describeCaller(seen.call.caller, root),
+    caller: describeCaller(capturedCall.call.caller, root),
   };
   const file = join(root, LAST_CALL_FILE);
   mkdirSync(dirname(file), { recursive: true });

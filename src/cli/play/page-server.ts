@@ -47,7 +47,7 @@ const MAX_BODY_BYTES = 10_000_000;
  * Content security policies. The page allows inline `style` attributes, because browsers add them while the user types.
  * Only the worker may evaluate code, which it needs for compiled Lua, and it can't load anything.
  */
-const POLICIES = {
+const CONTENT_SECURITY_POLICIES = {
   page: "default-src 'none'; script-src 'self'; worker-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   worker: "default-src 'none'; script-src 'unsafe-eval'",
 } as const;
@@ -55,11 +55,11 @@ const POLICIES = {
 interface PageFile {
   readonly name: string;
   readonly type: string;
-  readonly policy: keyof typeof POLICIES;
+  readonly policy: keyof typeof CONTENT_SECURITY_POLICIES;
 }
 
 /** The static files, by the path after the token. Nothing else is served, which rules out path traversal. */
-const FILES: Readonly<Record<string, PageFile>> = {
+const STATIC_FILES: Readonly<Record<string, PageFile>> = {
   '': { name: 'index.html', type: 'text/html; charset=utf-8', policy: 'page' },
   'index.html': { name: 'index.html', type: 'text/html; charset=utf-8', policy: 'page' },
   'icon.svg': { name: 'icon.svg', type: 'image/svg+xml', policy: 'page' },
@@ -135,7 +135,7 @@ function parseRequest(
     return errorResponse(403, 'The playground is only available at 127.0.0.1 or localhost.');
   if (given !== token || path.length === 0)
     return errorResponse(403, 'Open the full URL that tidelock play printed.');
-  return { path: path.join('/'), query: searchParams, method, headers, text: () => bodyOf(request) };
+  return { path: path.join('/'), query: searchParams, method, headers, text: () => readBody(request) };
 }
 
 async function respondTo(
@@ -148,13 +148,16 @@ async function respondTo(
   if (own !== undefined) return own;
   const { path, method } = pageRequest;
   if (method !== 'GET' && method !== 'HEAD') return errorResponse(405, 'Only GET and HEAD are allowed here.');
-  const file = Object.hasOwn(FILES, path) ? FILES[path] : undefined;
+  const file = Object.hasOwn(STATIC_FILES, path) ? STATIC_FILES[path] : undefined;
   if (file === undefined) return errorResponse(404, 'File not found.');
-  const headers = { 'content-type': file.type, 'content-security-policy': POLICIES[file.policy] };
+  const headers = {
+    'content-type': file.type,
+    'content-security-policy': CONTENT_SECURITY_POLICIES[file.policy],
+  };
   return { status: 200, headers, body: await readFile(join(directory, file.name)) };
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {

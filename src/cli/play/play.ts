@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { isLink } from '../../script-tools/playground/page/address.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
@@ -18,7 +18,7 @@ import { captureLastCall, readSavedCall } from './last-call.ts';
 import { type PageOptions, type PageRequest, type PageResponse, servePage } from './page-server.ts';
 import { ProjectFiles } from './project-files.ts';
 import { formatArguments } from './quote-argument.ts';
-import { sampleInput } from './sample-input.ts';
+import { guessSampleInput } from './sample-input.ts';
 
 export interface PlayOptions extends DataOptions {
   readonly port: number;
@@ -31,11 +31,12 @@ export async function play(operands: readonly string[], options: PlayOptions): P
   const link = argument.slice(argument.indexOf('#'));
   const { port } = options;
   const answer = isLink(link) ? undefined : await createRequestHandler(operands, options);
-  const server = await servePage(builtPage(), { port, ...(answer !== undefined && { answer }) }).catch(
-    (error: unknown) => {
-      throw new Error(`cannot use port ${port}: ${reasonOf(error)}`);
-    },
-  );
+  const server = await servePage(playgroundDirectory(), {
+    port,
+    ...(answer !== undefined && { answer }),
+  }).catch((error: unknown) => {
+    throw new Error(`cannot use port ${port}: ${describeSystemError(error)}`);
+  });
   console.log(
     `Open ${server.url}${answer === undefined ? '' : '?project'}${isLink(link) ? link : ''}\nPress Ctrl-C to stop.`,
   );
@@ -43,9 +44,9 @@ export async function play(operands: readonly string[], options: PlayOptions): P
 
 /** Serves the playground with one call and its data. */
 export async function playCall(project: Project): Promise<void> {
-  const server = await servePage(builtPage(), {
+  const server = await servePage(playgroundDirectory(), {
     port: 0,
-    answer: async (asked) => projectAnswer(asked, project),
+    answer: async (asked) => respondWithProject(asked, project),
   });
   console.log(`Open ${server.url}?project\nPress Ctrl-C to stop.`);
 }
@@ -64,13 +65,13 @@ export async function createRequestHandler(
     throw new Error('a captured script call has its own data: remove --data and --before');
   if (last || isCommand) {
     const call = last ? readSavedCall() : await captureLastCall(operands);
-    return async (asked) => projectAnswer(asked, call);
+    return async (asked) => respondWithProject(asked, call);
   }
   const { files, input } = await resolveScripts(operands, hasData);
   const dataset = hasData ? await readData(options) : undefined;
   return async (asked) =>
-    (await files?.answer(asked)) ??
-    projectAnswer(asked, {
+    (await files?.handleRequest(asked)) ??
+    respondWithProject(asked, {
       input,
       files: (await files?.paths()) ?? [],
       ...(dataset !== undefined && { dataset }),
@@ -106,14 +107,14 @@ async function resolveScripts(
   const { keys, args } = splitKeysAndArguments(called);
   const input =
     others.length === 0
-      ? sampleInput(text, hasData)
+      ? guessSampleInput(text, hasData)
       : { functionName, keys: formatArguments(keys), args: formatArguments(args) };
   return isSourceFile(argument.replace(/:[\w$#]+$/, ''))
     ? { input: { ...input, script: toText(text) } }
     : { files: new ProjectFiles(argument, hasData), input };
 }
 
-function projectAnswer({ path }: PageRequest, project: Project): PageResponse | undefined {
+function respondWithProject({ path }: PageRequest, project: Project): PageResponse | undefined {
   if (path !== 'project') return undefined;
   return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(project) };
 }
@@ -132,7 +133,7 @@ export function isDirectory(argument: string): boolean {
 }
 
 /** Returns the directory in the package that contains the built playground. */
-function builtPage(): string {
+function playgroundDirectory(): string {
   const root = dirname(createRequire(import.meta.url).resolve('tidelock/package.json'));
   const directory = join(root, 'dist/playground');
   if (!existsSync(directory)) throw new Error(`${directory} is missing: run npm run build to create it`);

@@ -7,10 +7,10 @@ import { realpath, stat, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
-import { readEncoded, readText } from '../../script-tools/project/file/read-text.ts';
+import { readAndDecode, readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
 import { errorResponse, type PageRequest, type PageResponse } from './page-server.ts';
-import { sampleInput } from './sample-input.ts';
+import { guessSampleInput } from './sample-input.ts';
 
 export class ProjectFiles {
   readonly #pathOrGlob: string;
@@ -30,7 +30,13 @@ export class ProjectFiles {
   }
 
   /** Handles `file?path=…`. GET reads the file, and with `&sample` also makes up a call of it. PUT saves it, if `If-Match` contains its current version. */
-  async answer({ path, query, method, headers, text }: PageRequest): Promise<PageResponse | undefined> {
+  async handleRequest({
+    path,
+    query,
+    method,
+    headers,
+    text,
+  }: PageRequest): Promise<PageResponse | undefined> {
     if (path !== 'file') return undefined;
     const file = query.get('path') ?? '';
     if (!(await this.paths()).includes(file))
@@ -44,7 +50,7 @@ export class ProjectFiles {
       headers: {
         etag: version,
         ...(query.has('sample') && {
-          'x-sample': encodeURIComponent(JSON.stringify(sampleInput(fromText(script), this.#hasData))),
+          'x-sample': encodeURIComponent(JSON.stringify(guessSampleInput(fromText(script), this.#hasData))),
         }),
         ...(!isWritable && { 'x-read-only': 'true' }),
       },
@@ -54,15 +60,15 @@ export class ProjectFiles {
 
   /** Reads a file together with everything that it includes. */
   async #open(file: string): Promise<OpenFile> {
-    const { isEncoded } = readEncoded(file, 'the script');
-    const { text, included, missing } = await readExpanded(file, async (each) => {
+    const { neededDecoding } = readAndDecode(file, 'the script');
+    const { text, includedFiles, includeErrors } = await readExpanded(file, async (each) => {
       if (each !== file && !(await this.#mayInclude(each)))
         throw new Error(`${each} is outside the directory`);
       return readText(each, 'the script');
     });
-    const notes = missing.map((reason) => `\n-- Not included: ${reason}`).join('');
+    const notes = includeErrors.map((reason) => `\n-- Not included: ${reason}`).join('');
     const script = toText(text) + notes;
-    const isWritable = included.size === 0 && !isEncoded && fromText(script) === text;
+    const isWritable = includedFiles.size === 0 && !neededDecoding && fromText(script) === text;
     return { script, isWritable, version: `"${createHash('sha1').update(text, 'latin1').digest('hex')}"` };
   }
 

@@ -2,8 +2,8 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { quoteArgument } from '../../base/split-arguments.ts';
 
-const PLAIN = /^[^\s"'\\\x00-\x1f\x7f-\xff]+$/;
+const UNQUOTED_ARGUMENT_PATTERN = /^[^\s"'\\\x00-\x1f\x7f-\xff]+$/;
 
 export function formatArguments(args: readonly ByteString[]): string {
-  return args.map((word) => (PLAIN.test(word) ? word : quoteArgument(word))).join(' ');
+  return args.map((word) => (UNQUOTED_ARGUMENT_PATTERN.test(word) ? word : quoteArgument(word))).join(' ');
 }

@@ -11,32 +11,35 @@ import { Random } from '../../vm/stdlib/random.ts';
 
 export type Sample = Partial<Pick<Input, 'functionName' | 'keys' | 'args' | 'data'>>;
 
-interface Guess {
+interface InputGuess {
   readonly args: readonly string[];
   /** The keys that hold a number. */
-  readonly filled: readonly string[];
+  readonly numericKeys: readonly string[];
 }
 
 /** A number is also a valid string, TTL, score and JSON value. */
-const NUMBER = '10';
+const SAMPLE_NUMBER = '10';
 const MAX_STEPS = 100_000;
 const MAX_GUESSES = 40;
 
 /** Returns the first guess with which the script succeeds, or else the simplest one. It leaves the user's data alone. */
-export function sampleInput(source: ByteString, hasData: boolean): Sample {
+export function guessSampleInput(source: ByteString, hasData: boolean): Sample {
   const { functionName = '', signature } = readScriptSignature(source) ?? {};
   if (signature === undefined) return {};
   const keys = signature.keys.map(({ name }) => name);
   if (signature.hasMoreKeys && keys.length === 0) keys.push('key');
   const count = signature.args.length + (signature.hasMoreArgs ? 2 : 0);
-  const numbers = new Array<string>(count).fill(NUMBER);
-  const variants = [numbers, ...numbers.map((_, i) => numbers.with(i, '{}')), [...numbers, NUMBER]];
-  const guesses = variants.flatMap((args): Guess[] =>
-    [[], keys, ...keys.map((key) => [key])].map((filled) => ({ args, filled })),
+  const numbers = new Array<string>(count).fill(SAMPLE_NUMBER);
+  const variants = [numbers, ...numbers.map((_, i) => numbers.with(i, '{}')), [...numbers, SAMPLE_NUMBER]];
+  const guesses = variants.flatMap((args): InputGuess[] =>
+    [[], keys, ...keys.map((key) => [key])].map((numericKeys) => ({ args, numericKeys })),
   );
-  const works = (guess: Guess): boolean => succeeds(source, { ...guess, keys, functionName });
-  const { args, filled } = guesses.slice(0, MAX_GUESSES).find(works) ?? { args: numbers, filled: [] };
-  const data = (hasData ? [] : filled).map((key) => `SET ${key} ${NUMBER}`).join('\n');
+  const works = (guess: InputGuess): boolean => scriptSucceeds(source, { ...guess, keys, functionName });
+  const { args, numericKeys: filled } = guesses.slice(0, MAX_GUESSES).find(works) ?? {
+    args: numbers,
+    numericKeys: [],
+  };
+  const data = (hasData ? [] : filled).map((key) => `SET ${key} ${SAMPLE_NUMBER}`).join('\n');
   return { functionName, keys: keys.join(' '), args: args.join(' '), data };
 }
 
@@ -54,21 +57,21 @@ function readScriptSignature(
   }
 }
 
-function succeeds(
+function scriptSucceeds(
   source: ByteString,
   {
     keys,
     args,
-    filled,
+    numericKeys,
     functionName,
-  }: Guess & { readonly keys: readonly string[]; readonly functionName: string },
+  }: InputGuess & { readonly keys: readonly string[]; readonly functionName: string },
 ): boolean {
   const scratch = new ScratchEngine(undefined, 1);
   const words = { keys: keys.map(fromText), args: args.map(fromText) };
   const call = { source, ...words, data: [], nowMs: Date.now(), random: new Random().state };
   const named = functionName === '' ? call : { ...call, functionName: fromText(functionName) };
   scratch.load(named);
-  for (const key of filled) scratch.send('SET', key, NUMBER);
+  for (const key of numericKeys) scratch.send('SET', key, SAMPLE_NUMBER);
   const { reply } = scratch.run(named, MAX_STEPS);
   scratch.close();
   return !(reply instanceof ErrorReply);

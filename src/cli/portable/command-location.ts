@@ -1,7 +1,7 @@
 /** Finds where a script names a command, as in `redis.call('GET', KEYS[1])`, or calls a function such as `redis.set_repl`. */
 
 /** Returns the 1-based columns at which a line names the command. */
-export function columnsOf(line: string, command: string): readonly number[] {
+export function findCommandColumns(line: string, command: string): readonly number[] {
   const name = command.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return [...line.matchAll(new RegExp(`["']${name}["']|\\b${name}(?=\\s*\\()`, 'gi'))].map(
     ({ index }) => index + 1,
@@ -9,9 +9,9 @@ export function columnsOf(line: string, command: string): readonly number[] {
 }
 
 /** Returns the 1-based number of the only line that names the command, or 0 if there are several such lines or none. */
-export function lineWith(source: string, command: string): number {
+export function findCommandLine(source: string, command: string): number {
   const [line = 0, another] = source
     .split('\n')
-    .flatMap((text, i) => (columnsOf(text, command).length > 0 ? [i + 1] : []));
+    .flatMap((text, i) => (findCommandColumns(text, command).length > 0 ? [i + 1] : []));
   return another === undefined ? line : 0;
 }

@@ -1,22 +1,22 @@
 /** The `portable` subcommand and its options. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Target } from '../../embedded/portable/target/row.ts';
-import { TARGET_NAMES, targetNamed, unknownTarget } from '../../embedded/portable/target/target.ts';
+import { findTarget, TARGET_NAMES, unknownTargetMessage } from '../../embedded/portable/target/target.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
-import { portable } from './portable.ts';
+import { checkPortability } from './portable.ts';
 import { FORMATS } from './report.ts';
 
 /** @throws InvalidArgumentError for an unknown target */
-function readTargets(list: string): readonly Target[] {
+function parseTargetList(list: string): readonly Target[] {
   const targets = list.split(',').map((name) => {
-    const target = targetNamed(name);
-    if (target === undefined) throw new InvalidArgumentError(`${unknownTarget(name.trim())}.`);
+    const target = findTarget(name);
+    if (target === undefined) throw new InvalidArgumentError(`${unknownTargetMessage(name.trim())}.`);
     return target;
   });
   return [...new Set(targets)];
 }
 
-export function addPortable(program: Command): void {
+export function addPortableCommand(program: Command): void {
   const command = program
     .command('portable')
     .summary('Check whether scripts work on a cluster or hosted service')
@@ -29,8 +29,8 @@ export function addPortable(program: Command): void {
         '-t, --target <names>',
         `comma-separated servers or services to check: ${TARGET_NAMES.join(', ')}`,
       )
-        .argParser(readTargets)
-        .default(readTargets('cluster'), 'cluster'),
+        .argParser(parseTargetList)
+        .default(parseTargetList('cluster'), 'cluster'),
     )
     .addOption(new Option('-f, --format <format>', 'output format').choices(FORMATS).default('text'))
     .option('-o, --output <file>', 'write the report to this file instead of standard output')
@@ -54,5 +54,5 @@ Examples:
   # Check a Python test suite that uses a real server
   npx tidelock portable --url redis://127.0.0.1:6379 pytest`,
     )
-    .action((words, options) => portable(words, options));
+    .action((words, options) => checkPortability(words, options));
 }

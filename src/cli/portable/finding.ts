@@ -8,15 +8,15 @@ import { type ByteString, fromText } from '../../base/bytes.ts';
 import { suggestFix } from '../../embedded/portable/explanation.ts';
 import { type Prediction, predictResponse, worstOf } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript, RecordedUse } from '../../embedded/portable/record/usage-recorder.ts';
-import type { Addition, Rule, Target, Verdict } from '../../embedded/portable/target/row.ts';
-import { additionRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
-import { type ScriptLinter, scriptLinter } from '../../script-tools/lint/lint.ts';
-import { codeOnly } from '../../script-tools/lint/syntax/code-only.ts';
-import { columnsOf } from './command-location.ts';
-import { guardedLines } from './guarded-line.ts';
+import type { AddedFeature, PortabilityRule, Target, Verdict } from '../../embedded/portable/target/row.ts';
+import { addedFeatureRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
+import { createScriptLinter, type ScriptLinter } from '../../script-tools/lint/lint.ts';
+import { blankCommentsAndStrings } from '../../script-tools/lint/syntax/code-only.ts';
+import { findCommandColumns } from './command-location.ts';
+import { createGuardLookup } from './guarded-line.ts';
 
 /** The verdict for each target, keyed by the target's name. */
-export type Judgements = ReadonlyMap<string, Prediction>;
+export type PredictionsByTarget = ReadonlyMap<string, Prediction>;
 
 /** The location of a script's source. */
 export interface ScriptLocation {
@@ -36,22 +36,22 @@ export interface ScriptLocation {
   readonly textOf: (line: number) => string;
 }
 
-export type LocationsOf = (script: RecordedScript) => readonly ScriptLocation[];
+export type ScriptLocator = (script: RecordedScript) => readonly ScriptLocation[];
 
 export interface Finding {
-  readonly place: ScriptLocation;
+  readonly location: ScriptLocation;
   readonly line: number;
   /**
    * The 1-based column. Undefined for a finding about the whole call, or if the command can't be located in the line,
    * as when its name is in a variable.
    */
   readonly column?: number | undefined;
-  readonly rule: Rule;
+  readonly rule: PortabilityRule;
   /** An upper-case command name, or a member such as `redis.set_repl`. Undefined for a finding about the whole call. */
   readonly command?: string | undefined;
   readonly key?: ByteString | undefined;
-  readonly declared: readonly ByteString[];
-  readonly judgements: Judgements;
+  readonly declaredKeys: readonly ByteString[];
+  readonly predictions: PredictionsByTarget;
   readonly cure?: string | undefined;
 }
 
@@ -59,14 +59,14 @@ export interface Finding {
  * The verdicts for one line of a script. `line` is the line number within the script, or 0 for verdicts about the
  * script call as a whole.
  */
-interface CheckedLine extends Omit<Finding, 'place' | 'rule' | 'cure'> {
-  readonly worst: Prediction;
+interface CheckedLine extends Omit<Finding, 'location' | 'rule' | 'cure'> {
+  readonly worstPrediction: Prediction;
 }
 
 export type CheckedScripts = ReadonlyMap<RecordedScript, readonly CheckedLine[]>;
 
 export function checkScripts(scripts: readonly RecordedScript[], targets: readonly Target[]): CheckedScripts {
-  const lint = scriptLinter({ target: targets.map(({ name }) => name).join(',') });
+  const lint = createScriptLinter({ target: targets.map(({ name }) => name).join(',') });
   return new Map(
     scripts.map((script) => [
       script,
@@ -87,7 +87,7 @@ function checkSource(
   return lint(fromText(source)).flatMap(({ line, inLua54, addition }) => {
     if (addition !== undefined) {
       const use = { line, command: addition.name, touched: [], declared: [] };
-      return [checkedLineOf(use, (target) => checkAddition(target, addition), targets)];
+      return [checkedLineOf(use, (target) => checkVersionedFeature(target, addition), targets)];
     }
     if (inLua54 === undefined) return [];
     const judgeFor = ({ runsLua54 }: Target): Prediction =>
@@ -97,26 +97,30 @@ function checkSource(
 }
 
 /** @param placesOf returns a script's source locations; its lines may come from several files */
-export function findingsOf(scripts: CheckedScripts, placesOf: LocationsOf): readonly Finding[] {
-  const byPlace = new Map<string, CheckedLine & { readonly place: ScriptLocation }>();
+export function findingsOf(scripts: CheckedScripts, placesOf: ScriptLocator): readonly Finding[] {
+  const byPlace = new Map<string, CheckedLine & { readonly location: ScriptLocation }>();
   for (const [script, lines] of scripts) {
     const places = placesOf(script);
     for (const judged of lines)
-      for (const place of places) {
-        const line = judged.line === 0 ? place.firstLine : place.lineOf(judged.line);
+      for (const location of places) {
+        const line = judged.line === 0 ? location.firstLine : location.lineOf(judged.line);
         if (line === undefined) continue;
-        const id = `${place.name}:${line} ${judged.command}`;
+        const id = `${location.name}:${line} ${judged.command}`;
         const other = byPlace.get(id);
-        byPlace.set(id, { ...(other === undefined ? judged : merged(other, judged)), place, line });
+        byPlace.set(id, {
+          ...(other === undefined ? judged : mergeCheckedLines(other, judged)),
+          location,
+          line,
+        });
       }
   }
-  return [...byPlace.values()].flatMap(({ worst: _, ...others }) => {
-    const rule = mainRuleOf(others.judgements);
+  return [...byPlace.values()].flatMap(({ worstPrediction: _, ...others }) => {
+    const rule = mainRuleOf(others.predictions);
     if (rule === undefined) return [];
-    const { declared, key } = others;
-    const keys = key === undefined ? declared : [...declared.slice(0, 1), key];
-    const { line, command = '', place } = others;
-    const [column, another] = command === '' ? [] : columnsOf(place.textOf(line), command);
+    const { declaredKeys, key } = others;
+    const keys = key === undefined ? declaredKeys : [...declaredKeys.slice(0, 1), key];
+    const { line, command = '', location: place } = others;
+    const [column, another] = command === '' ? [] : findCommandColumns(place.textOf(line), command);
     return [
       { ...others, column: another === undefined ? column : undefined, rule, cure: suggestFix(rule, keys) },
     ];
@@ -127,7 +131,7 @@ export function findingsOf(scripts: CheckedScripts, placesOf: LocationsOf): read
  * Picks the rule to report for a line. If it breaks several, prefer the one whose fix helps most: passing the key in
  * KEYS with the right hash tag works on every target.
  */
-function mainRuleOf(judgements: Judgements): Rule | undefined {
+function mainRuleOf(judgements: PredictionsByTarget): PortabilityRule | undefined {
   const rules = [...judgements.values()].flatMap(({ rule, verdict }) =>
     rule === undefined || verdict === 'ok' ? [] : [rule],
   );
@@ -142,10 +146,10 @@ function checkScript(
   { source, flags, uses }: RecordedScript,
   targets: readonly Target[],
 ): readonly CheckedLine[] {
-  const code = codeOnly(source);
+  const code = blankCommentsAndStrings(source);
   const lines = code.split('\n');
   const sha = createHash('sha1').update(source).digest('hex');
-  const membersFor = guardedLines(source);
+  const membersFor = createGuardLookup(source);
   return [
     ...uses.map((use) => {
       const members = use.command === undefined ? [] : membersFor(use.line, use.command);
@@ -157,7 +161,7 @@ function checkScript(
         isReached(target) ? predictResponse(target, { ...use, flags, sha, isProtected }) : { verdict: 'ok' };
       return checkedLineOf(use, judgeFor, targets);
     }),
-    ...membersIn(lines).map((use) =>
+    ...findRedisMemberCalls(lines).map((use) =>
       checkedLineOf(use, (target) => checkMember(target, use.command), targets),
     ),
   ];
@@ -168,25 +172,27 @@ function checkedLineOf(
   judgeFor: (target: Target) => Prediction,
   targets: readonly Target[],
 ): CheckedLine {
-  const judgements = new Map(targets.map((target) => [target.name, judgeFor(target)]));
-  const worst = worstOf([...judgements.values()]) ?? { verdict: 'ok' };
-  const key = touched.find(({ rule }) => rule === worst.rule)?.key;
-  return { line, command, key, declared, judgements, worst };
+  const predictions = new Map(targets.map((target) => [target.name, judgeFor(target)]));
+  const worstPrediction = worstOf([...predictions.values()]) ?? { verdict: 'ok' };
+  const key = touched.find(({ rule }) => rule === worstPrediction.rule)?.key;
+  return { line, command, key, declaredKeys: declared, predictions, worstPrediction };
 }
 
 /** Merges two results for the same line, keeping the worse verdict for each target. */
-function merged(a: CheckedLine, b: CheckedLine): CheckedLine {
-  const judgements = new Map(
-    [...a.judgements].map(([name, one]) => [name, worstOf([one, b.judgements.get(name) ?? one]) ?? one]),
+function mergeCheckedLines(a: CheckedLine, b: CheckedLine): CheckedLine {
+  const predictions = new Map(
+    [...a.predictions].map(([name, one]) => [name, worstOf([one, b.predictions.get(name) ?? one]) ?? one]),
   );
-  return { ...(worstOf([a.worst, b.worst]) === a.worst ? a : b), judgements };
+  return { ...(worstOf([a.worstPrediction, b.worstPrediction]) === a.worstPrediction ? a : b), predictions };
 }
 
 /**
  * Finds calls to members of `redis` in the source text, including lines that didn't run. A member that is also
  * mentioned without being called is assumed to be feature-tested, and is skipped.
  */
-function membersIn(code: readonly string[]): readonly (RecordedUse & { readonly command: string })[] {
+function findRedisMemberCalls(
+  code: readonly string[],
+): readonly (RecordedUse & { readonly command: string })[] {
   const mentioned = new Set(code.flatMap((line) => line.match(/\bredis\.\w+\b(?!\s*\()/g) ?? []));
   return code.flatMap((line, i) =>
     [...line.matchAll(/\bredis\.\w+(?=\s*\()/g)]
@@ -200,14 +206,14 @@ function checkMember(target: Target, member: string): Prediction {
   return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'member' };
 }
 
-function checkAddition(target: Target, addition: Addition): Prediction {
-  const fact = additionRestriction(target, addition);
+function checkVersionedFeature(target: Target, addition: AddedFeature): Prediction {
+  const fact = addedFeatureRestriction(target, addition);
   return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'command' };
 }
 
 /** The worst verdict on each target for a script, or for all scripts of a package. */
-export interface Result {
-  readonly place: ScriptLocation;
+export interface ScriptResult {
+  readonly location: ScriptLocation;
   readonly verdicts: ReadonlyMap<string, Verdict>;
 }
 
@@ -217,9 +223,9 @@ export interface Result {
  */
 export function resultsOf(
   scripts: CheckedScripts,
-  placesOf: LocationsOf,
+  placesOf: ScriptLocator,
   targets: readonly Target[],
-): readonly Result[] {
+): readonly ScriptResult[] {
   const results = new Map<string, { readonly place: ScriptLocation; readonly judged: CheckedLine[] }>();
   for (const [script, lines] of scripts)
     for (const place of placesOf(script).filter(({ firstLine }) => firstLine !== undefined)) {
@@ -229,7 +235,7 @@ export function resultsOf(
     }
   return [...results.values()].map(({ place, judged }) => {
     const verdictFor = ({ name }: Target): Verdict =>
-      worstOf(judged.flatMap(({ judgements }) => judgements.get(name) ?? []))?.verdict ?? 'ok';
-    return { place, verdicts: new Map(targets.map((target) => [target.name, verdictFor(target)])) };
+      worstOf(judged.flatMap(({ predictions }) => predictions.get(name) ?? []))?.verdict ?? 'ok';
+    return { location: place, verdicts: new Map(targets.map((target) => [target.name, verdictFor(target)])) };
   });
 }

@@ -2,14 +2,14 @@
  * Finds the feature tests that guard a command call: the members of the `redis` table whose existence the script checks
  * first. On a server that lacks those members, the script never reaches the call.
  */
-import { Guards } from '../../script-tools/lint/portable/guard.ts';
+import { FeatureGuards } from '../../script-tools/lint/portable/guard.ts';
 import { parseChunk } from '../../script-tools/lint/syntax/parser.ts';
 import { ParseError, readTokens } from '../../script-tools/lint/syntax/token-list.ts';
-import { columnsOf } from './command-location.ts';
+import { findCommandColumns } from './command-location.ts';
 
-export type MembersFor = (line: number, command: string) => readonly string[];
+export type GuardLookup = (line: number, command: string) => readonly string[];
 
-export function guardedLines(source: string): MembersFor {
+export function createGuardLookup(source: string): GuardLookup {
   const guards = guardsIn(source);
   if (guards === undefined) return () => [];
   const lines = source.split('\n');
@@ -21,8 +21,8 @@ export function guardedLines(source: string): MembersFor {
   }
   return (line, command) => {
     const text = lines[line - 1] ?? '';
-    const [column = text.search(/\S/) + 1] = columnsOf(text, command);
-    return guards.neededAt((starts[line - 1] ?? 0) + column - 1);
+    const [column = text.search(/\S/) + 1] = findCommandColumns(text, command);
+    return guards.requiredMembersAt((starts[line - 1] ?? 0) + column - 1);
   };
 }
 
@@ -30,9 +30,9 @@ export function guardedLines(source: string): MembersFor {
  * Finds the script's feature tests. Returns undefined if the source isn't valid Lua, such as the placeholder for a
  * script that is only known by its SHA1.
  */
-function guardsIn(source: string): Guards | undefined {
+function guardsIn(source: string): FeatureGuards | undefined {
   try {
-    return new Guards(parseChunk(readTokens(source).tokens).block);
+    return new FeatureGuards(parseChunk(readTokens(source).tokens).block);
   } catch (error) {
     if (error instanceof ParseError) return undefined;
     throw error;

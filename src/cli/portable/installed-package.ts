@@ -15,10 +15,10 @@ const ESCAPE_WILDCARD = '[^]{0,40}?';
 const [MAX_FRAGMENTS, MIN_CHARACTERS] = [12, 24];
 
 /** Maps each script that is found in a package to that package's name and version. */
-export function packagesOf(texts: readonly string[], root: string): ReadonlyMap<string, string> {
+export function findScriptPackages(texts: readonly string[], root: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const missing = new Map(texts.flatMap((text) => patternOf(text) ?? []));
-  for (const directory of missing.size === 0 ? [] : candidates(resolve(root)))
+  for (const directory of missing.size === 0 ? [] : findRedisPackages(resolve(root)))
     for (const file of sourceFilesIn(directory)) {
       if (missing.size === 0) return found;
       const content = readFileSync(file, 'utf8');
@@ -42,7 +42,7 @@ function patternOf(text: string): readonly [readonly [string, RegExp]] | undefin
 }
 
 /** Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. */
-function* candidates(root: string): Iterable<string> {
+function* findRedisPackages(root: string): Iterable<string> {
   const installed = join(root, 'node_modules');
   const names = existsSync(installed) ? readdirSync(installed) : [];
   for (const name of names) {
@@ -52,7 +52,7 @@ function* candidates(root: string): Iterable<string> {
       if (/redis|valkey/i.test(readManifest(directory))) yield directory;
     }
   }
-  if (dirname(root) !== root) yield* candidates(dirname(root));
+  if (dirname(root) !== root) yield* findRedisPackages(dirname(root));
 }
 
 function readManifest(directory: string): string {

@@ -2,8 +2,8 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 
-const LINE = /^\S+ \[\d+ (.*?)\] (".*)$/;
-const SCRIPT_COMMAND = /^"(?:eval|fcall|script"|function")/i;
+const MONITOR_LINE_PATTERN = /^\S+ \[\d+ (.*?)\] (".*)$/;
+const SCRIPT_COMMAND_PATTERN = /^"(?:eval|fcall|script"|function")/i;
 
 export interface MonitorLine {
   /** Whether a script sent the command, rather than a client. */
@@ -17,9 +17,9 @@ export interface MonitorLine {
  * @param isRaw whether the server leaves quotes and backslashes unescaped, as Valkey does
  */
 export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | undefined {
-  const [, origin, words = ''] = LINE.exec(line) ?? [];
+  const [, origin, words = ''] = MONITOR_LINE_PATTERN.exec(line) ?? [];
   const isFromScript = origin === 'lua';
-  if (!isFromScript && !SCRIPT_COMMAND.test(words)) return undefined;
+  if (!isFromScript && !SCRIPT_COMMAND_PATTERN.test(words)) return undefined;
   return { isFromScript, argv: isRaw ? splitRawArguments(words) : (splitArguments(words) ?? []) };
 }
 
@@ -38,7 +38,7 @@ function splitRawArguments(line: string): readonly ByteString[] {
     const end = isCall ? words.findIndex((word, i) => i > start && /^\d+$/.test(word)) : words.length;
     words.splice(start, end - start, words.slice(start, end).join(ARGUMENT_SEPARATOR));
   }
-  return words.map((word) => bytes(word.replace(LUA_TOKEN, unescaped)));
+  return words.map((word) => bytes(word.replace(LUA_TOKEN, unescapeArgument)));
 }
 
 /**
@@ -49,7 +49,7 @@ const LUA_TOKEN =
   /(?:--)?\[(=*)\[.*?\]\1\]|--(?:(?!\\[nr]).)*|(["'])(?:\\.|(?!\2)[^\\])*\2|\\(?:[nrtab]|x[\da-f]{2})/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
-function unescaped(part: string): string {
+function unescapeArgument(part: string): string {
   const isString = part.startsWith('"') || part.startsWith("'");
   return part.replace(isString ? /\\x[\da-f]{2}/g : /\\(?:[nrtab]|x[\da-f]{2})/g, (written) => {
     const [, letter = ''] = written;

@@ -3,7 +3,7 @@ import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
 import { type RecordedScript, UsageRecorder } from '../../embedded/portable/record/usage-recorder.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
-import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
+import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import type { ServerUrl } from '../data/server-url.ts';
 import { readMonitorLine } from './monitor-line.ts';
 import { MonitoredScripts } from './monitored-scripts.ts';
@@ -29,11 +29,11 @@ export async function watchServer(
   let known: ReadonlyMap<ByteString, ByteString> | undefined;
   const scripts = new MonitoredScripts(
     recorder,
-    async (sha) => (await fetchScriptSource(remote, sha)) ?? (known ??= bySha(texts())).get(sha),
+    async (sha) => (await fetchScriptSource(remote, sha)) ?? (known ??= indexBySha(texts())).get(sha),
   );
-  for (const source of await librariesOf(remote)) scripts.addLibrary(source);
+  for (const source of await fetchLibraries(remote)) scripts.addLibrary(source);
   let work = Promise.resolve();
-  const monitor = new Monitor(url.shown, sender, (line, isRaw) => {
+  const monitor = new Monitor(url.displayAddress, sender, (line, isRaw) => {
     const read = readMonitorLine(line, isRaw);
     if (read !== undefined) work = work.then(() => scripts.read(read));
   });
@@ -48,10 +48,12 @@ export async function watchServer(
   }
   return async () => {
     if (!(await monitor.waitForMarker()))
-      console.error(`${url.shown} closed the connection, so scripts that ran after that were not recorded.`);
+      console.error(
+        `${url.displayAddress} closed the connection, so scripts that ran after that were not recorded.`,
+      );
     await work;
     close();
-    return recorder.take().map(([, script]) => script);
+    return recorder.takeUpdatedScripts().map(([, script]) => script);
   };
 }
 
@@ -59,35 +61,35 @@ export async function watchServer(
 const MARKER = 'tidelock" portable';
 
 class Monitor {
-  readonly #shown: string;
-  readonly #sender: Remote;
+  readonly #displayAddress: string;
+  readonly #markerConnection: RemoteConnection;
   readonly #onLine: (line: string, isRaw: boolean) => void;
   #ended: Promise<void> = Promise.resolve();
   #isRaw = false;
   #onMarker: () => void = () => undefined;
 
-  constructor(shown: string, sender: Remote, onLine: (line: string, isRaw: boolean) => void) {
-    this.#shown = shown;
-    this.#sender = sender;
+  constructor(shown: string, sender: RemoteConnection, onLine: (line: string, isRaw: boolean) => void) {
+    this.#displayAddress = shown;
+    this.#markerConnection = sender;
     this.#onLine = onLine;
   }
 
   /** @throws Error if the server rejects MONITOR */
-  async begin(connection: Remote): Promise<void> {
+  async begin(connection: RemoteConnection): Promise<void> {
     const first = new Promise<Reply>((resolve) => {
       let take = (reply: Reply): void => {
-        take = (line) => this.#take(line);
+        take = (line) => this.#handleReply(line);
         resolve(reply);
       };
-      this.#ended = connection.follow([bytes('MONITOR')], (reply) => take(reply));
+      this.#ended = connection.streamReplies([bytes('MONITOR')], (reply) => take(reply));
     });
     const reply = await Promise.race([first, this.#ended]);
-    if (reply instanceof ErrorReply) throw this.#refusal('MONITOR', reply);
+    if (reply instanceof ErrorReply) throw this.#createRefusalError('MONITOR', reply);
     if (!(await this.waitForMarker()))
-      throw new Error(`${this.#shown} closed the connection after MONITOR. ${ADVICE}`);
+      throw new Error(`${this.#displayAddress} closed the connection after MONITOR. ${ACL_ADVICE}`);
   }
 
-  #take(reply: Reply): void {
+  #handleReply(reply: Reply): void {
     if (!(reply instanceof Status)) return;
     if (/"tidelock\\?" portable"$/.test(reply.text)) {
       this.#isRaw = !reply.text.includes('\\');
@@ -103,32 +105,34 @@ class Monitor {
     const seen = new Promise<true>((resolve) => {
       this.#onMarker = () => resolve(true);
     });
-    const reply = await this.#sender.call([bytes('ECHO'), bytes(MARKER)]).catch(() => undefined);
-    if (reply instanceof ErrorReply) throw this.#refusal('ECHO', reply);
+    const reply = await this.#markerConnection.call([bytes('ECHO'), bytes(MARKER)]).catch(() => undefined);
+    if (reply instanceof ErrorReply) throw this.#createRefusalError('ECHO', reply);
     return (await Promise.race([seen, this.#ended])) ?? false;
   }
 
-  #refusal(command: string, { text }: ErrorReply): Error {
-    return new Error(`${this.#shown} rejected ${command}: ${text.replace(/\.$/, '')}. ${ADVICE}`);
+  #createRefusalError(command: string, { text }: ErrorReply): Error {
+    return new Error(
+      `${this.#displayAddress} rejected ${command}: ${text.replace(/\.$/, '')}. ${ACL_ADVICE}`,
+    );
   }
 }
 
-const ADVICE =
+const ACL_ADVICE =
   'Allow it with ACL SETUSER <name> +monitor +echo, or use your own server: managed services often disable MONITOR.';
 
 /** Indexes scripts by SHA1. Applications may trim a script before sending it, so the trimmed text is indexed too. */
-function bySha(texts: readonly string[]): ReadonlyMap<ByteString, ByteString> {
+function indexBySha(texts: readonly string[]): ReadonlyMap<ByteString, ByteString> {
   const all = texts.flatMap((text) => [text, text.trim()]).map(fromText);
   return new Map(all.map((text) => [sha1Hex(text), text]));
 }
 
 /** Asks the server for a script's source. Only Valkey supports SCRIPT SHOW. */
-async function fetchScriptSource(remote: Remote, sha: ByteString): Promise<ByteString | undefined> {
+async function fetchScriptSource(remote: RemoteConnection, sha: ByteString): Promise<ByteString | undefined> {
   const reply = await remote.call([bytes('SCRIPT'), bytes('SHOW'), sha]).catch(() => undefined);
   return typeof reply === 'string' ? reply : undefined;
 }
 
-async function librariesOf(remote: Remote): Promise<readonly ByteString[]> {
+async function fetchLibraries(remote: RemoteConnection): Promise<readonly ByteString[]> {
   const reply = await remote.call(['FUNCTION', 'LIST', 'WITHCODE'].map(bytes));
   const libraries = Array.isArray(reply) ? (reply as readonly Reply[]) : [];
   return libraries.flatMap((library) => {

@@ -3,24 +3,24 @@
  * show line numbers, so a command's line is only known if the script names that command on a single line.
  */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
-import { functionNamed } from '../../embedded/core/port/function-runner.ts';
+import { findFunction } from '../../embedded/core/port/function-runner.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import type {
   RunningCall,
   ScriptState,
   UsageRecorder,
 } from '../../embedded/portable/record/usage-recorder.ts';
-import { flagsIn } from '../../embedded/portable/triggered-rules.ts';
+import { parseScriptFlags } from '../../embedded/portable/triggered-rules.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
-import { lineWith } from './command-location.ts';
+import { findCommandLine } from './command-location.ts';
 import type { MonitorLine } from './monitor-line.ts';
 
 /** Looks up the source of a script that MONITOR only showed by SHA1. */
-export type TextOf = (sha: ByteString) => Promise<ByteString | undefined>;
+export type SourceLookup = (sha: ByteString) => Promise<ByteString | undefined>;
 
 export class MonitoredScripts {
   readonly #recorder: UsageRecorder;
-  readonly #textOf: TextOf;
+  readonly #lookUpSource: SourceLookup;
   readonly #scripts = new Map<ByteString, ScriptState>();
   /**
    * A local engine that provides the command table. The monitored server's function libraries are also loaded into it,
@@ -28,21 +28,22 @@ export class MonitoredScripts {
    */
   readonly #core = new Engine().core;
   readonly #functions = this.#core.scripts.get()?.functions;
-  readonly #lines = new Map<ScriptState, Map<ByteString, number>>();
-  #called: RunningCall | undefined;
+  readonly #commandLinesByScript = new Map<ScriptState, Map<ByteString, number>>();
+  #runningCall: RunningCall | undefined;
 
-  constructor(recorder: UsageRecorder, textOf: TextOf) {
+  constructor(recorder: UsageRecorder, textOf: SourceLookup) {
     this.#recorder = recorder;
-    this.#textOf = textOf;
+    this.#lookUpSource = textOf;
   }
 
   async read({ isFromScript, argv }: MonitorLine): Promise<void> {
-    if (isFromScript) return this.#command(argv);
+    if (isFromScript) return this.#recordCommand(argv);
     const [name = EMPTY, first = EMPTY, second = EMPTY] = argv;
     const command = name.toLowerCase();
-    if (command === 'script' && first.toLowerCase() === 'load') this.#add(second);
+    if (command === 'script' && first.toLowerCase() === 'load') this.#addScript(second);
     else if (command === 'function' && first.toLowerCase() === 'load') this.addLibrary(argv.at(-1) ?? second);
-    else if (command.startsWith('eval') || command.startsWith('fcall')) await this.#call(command, argv);
+    else if (command.startsWith('eval') || command.startsWith('fcall'))
+      await this.#handleScriptCall(command, argv);
   }
 
   addLibrary(source: ByteString): void {
@@ -54,64 +55,67 @@ export class MonitoredScripts {
     }
   }
 
-  #add(text: ByteString, sha = sha1Hex(text)): ScriptState {
-    const script = this.#recorder.scriptOf(text, flagsIn(text));
+  #addScript(text: ByteString, sha = sha1Hex(text)): ScriptState {
+    const script = this.#recorder.getScriptState(text, parseScriptFlags(text));
     this.#scripts.set(sha, script);
     return script;
   }
 
-  async #call(command: string, argv: readonly ByteString[]): Promise<void> {
-    this.#called = undefined;
+  async #handleScriptCall(command: string, argv: readonly ByteString[]): Promise<void> {
+    this.#runningCall = undefined;
     const [, what = EMPTY, count = EMPTY] = argv;
     const declared = argv.slice(3, 3 + Number(count));
     const isFunction = command.startsWith('fcall');
-    const script = isFunction ? this.#ofFunction(what) : await this.#scriptOf(command, what);
+    const script = isFunction ? this.#scriptOfFunction(what) : await this.#scriptOf(command, what);
     if (script === undefined || declared.length !== Number(count)) return;
     const { source, flags } = script;
     const call = { declared, isFunction, hasShebang: source.startsWith('#!'), flags };
-    this.#called = { script, call };
-    // If the script's source is unknown, this EVALSHA may have failed with NOSCRIPT. In that case, `#command` records
+    this.#runningCall = { script, call };
+    // If the script's source is unknown, this EVALSHA may have failed with NOSCRIPT. In that case, `#recordCommand` records
     // the call later, once the script runs a command.
-    if (!isUnknown(source)) this.#recorder.addCall(script, call);
+    if (!isPlaceholderSource(source)) this.#recorder.addCall(script, call);
   }
 
   async #scriptOf(command: string, what: ByteString): Promise<ScriptState> {
-    if (!command.startsWith('evalsha')) return this.#add(what);
+    if (!command.startsWith('evalsha')) return this.#addScript(what);
     const sha = bytes(what.toLowerCase());
-    return this.#scripts.get(sha) ?? this.#add((await this.#textOf(sha)) ?? unknownText(sha), sha);
+    return (
+      this.#scripts.get(sha) ??
+      this.#addScript((await this.#lookUpSource(sha)) ?? placeholderSource(sha), sha)
+    );
   }
 
-  #ofFunction(name: ByteString): ScriptState | undefined {
-    const found = functionNamed(this.#functions, name);
-    return found && this.#recorder.scriptOf(found.source, found.flags);
+  #scriptOfFunction(name: ByteString): ScriptState | undefined {
+    const found = findFunction(this.#functions, name);
+    return found && this.#recorder.getScriptState(found.source, found.flags);
   }
 
-  #command(argv: readonly ByteString[]): void {
+  #recordCommand(argv: readonly ByteString[]): void {
     const [name] = argv;
-    if (this.#called === undefined || name === undefined) return;
-    const { script, call } = this.#called;
-    if (isUnknown(script.source)) this.#recorder.addCall(script, call);
+    if (this.#runningCall === undefined || name === undefined) return;
+    const { script, call } = this.#runningCall;
+    if (isPlaceholderSource(script.source)) this.#recorder.addCall(script, call);
     const command = this.#core.commands.find(name);
-    this.#recorder.addCommand(this.#called, argv, command, this.#lineOf(script, name));
+    this.#recorder.addCommand(this.#runningCall, argv, command, this.#lineOf(script, name));
   }
 
   /**
    * Finds the line that calls a command. The result is cached, because a script may call a command thousands of times.
    */
   #lineOf(script: ScriptState, command: ByteString): number {
-    const known = this.#lines.get(script) ?? new Map<ByteString, number>();
-    this.#lines.set(script, known);
-    const line = known.get(command) ?? lineWith(script.source, command);
+    const known = this.#commandLinesByScript.get(script) ?? new Map<ByteString, number>();
+    this.#commandLinesByScript.set(script, known);
+    const line = known.get(command) ?? findCommandLine(script.source, command);
     known.set(command, line);
     return line;
   }
 }
 
 /** Returns a placeholder for the source of a script that only the server has. */
-function unknownText(sha: ByteString): ByteString {
+function placeholderSource(sha: ByteString): ByteString {
   return bytes(`EVALSHA ${sha}`);
 }
 
-export function isUnknown(source: string): boolean {
+export function isPlaceholderSource(source: string): boolean {
   return /^EVALSHA \w+$/.test(source);
 }

@@ -5,23 +5,23 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { PORTABLE_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
 import { worstOf } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';
 import type { Target } from '../../embedded/portable/target/row.ts';
-import { CALLS_COMMANDS } from '../../script-tools/project/check/redis-lua.ts';
+import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';
-import { EXCLUDE, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
-import { type Project, projectReader } from '../../script-tools/project/project.ts';
+import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
-import { serverOf } from '../data/server-url.ts';
-import { NOTHING_RAN, runWithDirectory } from '../terminal/run-command.ts';
-import { checkScripts, findingsOf, type LocationsOf, resultsOf, type ScriptLocation } from './finding.ts';
-import { packagesOf } from './installed-package.ts';
+import { parseServerOption } from '../data/server-url.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
+import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
+import { findScriptPackages } from './installed-package.ts';
 import { watchServer } from './monitor.ts';
-import { type FormatName, formatReport, type NotRun } from './report.ts';
+import { type FormatName, formatReport, type UnrunScript } from './report.ts';
 
 interface PortableOptions extends TlsOptions {
   readonly target: readonly Target[];
@@ -40,7 +40,7 @@ interface PortableOptions extends TlsOptions {
  */
 const DIRECTORY_VARIABLE: typeof PORTABLE_DIRECTORY_ENV = 'TIDELOCK_PORTABLE';
 
-export async function portable(command: readonly string[], options: PortableOptions): Promise<void> {
+export async function checkPortability(command: readonly string[], options: PortableOptions): Promise<void> {
   const { target: targets, root, format, output } = options;
   if (command[0]?.endsWith('.lua') === true)
     throw new Error(
@@ -51,11 +51,18 @@ export async function portable(command: readonly string[], options: PortableOpti
   if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
   // Check that the report file is writable now, rather than after a long run.
   if (output !== undefined) writeReport(output, '');
-  const project = projectReader({ root, include: ['**/*.lua', JAVASCRIPT_FILES], exclude: EXCLUDE });
-  const url = options.url === undefined ? undefined : serverOf(options.url, { ...options, option: '--url' });
-  const endWatching = url && (await watchServer(url, options, () => textsOf(project())));
+  const project = createProjectReader({
+    root,
+    include: ['**/*.lua', JAVASCRIPT_FILES],
+    exclude: EXCLUDED_GLOBS,
+  });
+  const url =
+    options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
+  const endWatching = url && (await watchServer(url, options, () => scriptSourcesOf(project())));
   const running =
-    command.length === 0 ? untilInterrupted() : runWithDirectory<RecordedScript>(command, DIRECTORY_VARIABLE);
+    command.length === 0
+      ? untilInterrupted()
+      : runAndCollectFiles<RecordedScript>(command, DIRECTORY_VARIABLE);
   // Reading a large project takes seconds, so do it while the command runs.
   project();
   let watched: readonly RecordedScript[] = [];
@@ -65,15 +72,15 @@ export async function portable(command: readonly string[], options: PortableOpti
   const scripts = [...written, ...watched];
   process.exitCode = code;
   if (scripts.length === 0) {
-    console.error(url === undefined ? NOTHING_RAN : `No script ran on ${url.shown}.`);
+    console.error(url === undefined ? NOTHING_RAN_MESSAGE : `No script ran on ${url.displayAddress}.`);
     return;
   }
-  const places = placesOf(scripts, project(), root);
-  const placesFor: LocationsOf = ({ source }) => places.get(source) ?? [];
+  const places = locateScripts(scripts, project(), root);
+  const placesFor: ScriptLocator = ({ source }) => places.get(source) ?? [];
   const judged = checkScripts(scripts, targets);
   const findings = findingsOf(judged, placesFor);
   const results = resultsOf(judged, placesFor, targets);
-  const report = { targets, findings, results, notRun: findNotRun(project(), places) };
+  const report = { targets, findings, results, notRun: findUnrunScripts(project(), places) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
   else writeReport(output, text);
@@ -89,7 +96,7 @@ async function untilInterrupted(): Promise<{ readonly written: readonly []; read
   return { written: [], code: 0 };
 }
 
-function textsOf({ luaFiles, scripts }: Project): readonly string[] {
+function scriptSourcesOf({ luaFiles, scripts }: Project): readonly string[] {
   return [...luaFiles.map(({ source }) => source), ...scripts.map(({ text }) => toText(text))];
 }
 
@@ -97,12 +104,12 @@ export function writeReport(file: string, text: string): void {
   try {
     writeFileSync(file, text);
   } catch (error) {
-    throw new Error(`cannot write ${file}: ${reasonOf(error)}`);
+    throw new Error(`cannot write ${file}: ${describeSystemError(error)}`);
   }
 }
 
 /** Locates each script's source: in the project's files, in a package, or in neither. */
-export function placesOf(
+export function locateScripts(
   scripts: readonly Pick<RecordedScript, 'source'>[],
   project: Project,
   root: string,
@@ -110,31 +117,38 @@ export function placesOf(
   const places = new Map<string, readonly ScriptLocation[]>();
   for (const { source } of scripts) {
     if (places.has(source)) continue;
-    const sent = project.sent(source);
+    const sent = project.findSourceFiles(source);
     // Treat the file that contributes the most lines as the script's main file.
-    const max = Math.max(...sent.map(({ lines }) => lines.size));
-    const whole = sent.find(({ lines }) => lines.size === max);
+    const max = Math.max(...sent.map(({ lineMap }) => lineMap.size));
+    const whole = sent.find(({ lineMap }) => lineMap.size === max);
     const [script] = findBestMatches(source, project);
     const files = sent.map((file): ScriptLocation => {
-      const { path, lines } = file;
-      const firstLine = file === whole ? Math.min(...lines.values()) : undefined;
-      const textOf = (line: number): string => project.textOf(path, line);
+      const { path, lineMap } = file;
+      const firstLine = file === whole ? Math.min(...lineMap.values()) : undefined;
+      const textOf = (line: number): string => project.lineTextAt(path, line);
       const own =
         file === whole && script !== undefined && isSourceFile(path)
           ? nameScript(script, project)
           : undefined;
-      return { name: path, script: own, kind: 'file', lineOf: (line) => lines.get(line), firstLine, textOf };
+      return {
+        name: path,
+        script: own,
+        kind: 'file',
+        lineOf: (line) => lineMap.get(line),
+        firstLine,
+        textOf,
+      };
     });
     places.set(source, files);
   }
   const strangers = [...places].filter(([, files]) => files.length === 0).map(([source]) => source);
-  const packages = packagesOf(strangers, root);
+  const packages = findScriptPackages(strangers, root);
   for (const source of strangers) {
     const name = packages.get(source);
     const kind = name === undefined ? 'elsewhere' : 'package';
     const textOf = (line: number): string => source.split('\n')[line - 1] ?? '';
     places.set(source, [
-      { name: name ?? firstWordsOf(source), kind, lineOf: (line) => line, firstLine: 1, textOf },
+      { name: name ?? previewScript(source), kind, lineOf: (line) => line, firstLine: 1, textOf },
     ]);
   }
   return places;
@@ -143,7 +157,7 @@ export function placesOf(
 const MAX_NAME_LENGTH = 40;
 
 /** Uses a script's first line of code as its name. This is for scripts that weren't found in any file. */
-export function firstWordsOf(source: string): string {
+export function previewScript(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   return `'${code.trim().slice(0, MAX_NAME_LENGTH)}…'`;
 }
@@ -153,7 +167,7 @@ export function firstWordsOf(source: string): string {
  * several different ones, so exact matches take priority.
  */
 function findBestMatches(source: string, project: Project): readonly EmbeddedScript[] {
-  const matches = project.scriptsOf(source);
+  const matches = project.findMatchingScripts(source);
   const exact = matches.filter(({ unknown }) => unknown.length === 0);
   return exact.length > 0 ? exact : matches;
 }
@@ -175,17 +189,17 @@ const firstLine = ({ file, origins }: EmbeddedScript): number =>
  * Finds the project's scripts that never ran.
  * @param places the locations of the scripts that did run
  */
-export function findNotRun(
+export function findUnrunScripts(
   project: Project,
   places: ReadonlyMap<string, readonly ScriptLocation[]>,
-): readonly NotRun[] {
+): readonly UnrunScript[] {
   const ranFiles = new Set([...places.values()].flat().map(({ name }) => name));
   const ranScripts = new Set([...places.keys()].flatMap((source) => findBestMatches(source, project)));
   const files = project.luaFiles
-    .filter(({ path, source }) => !ranFiles.has(path) && CALLS_COMMANDS.test(source))
+    .filter(({ path, source }) => !ranFiles.has(path) && REDIS_CALL_PATTERN.test(source))
     .map(({ path }) => ({ name: path, file: path, line: 1 }));
   const embedded = project.scripts
-    .filter((script) => script.isCertain && !ranScripts.has(script))
+    .filter((script) => script.isCertainlyLua && !ranScripts.has(script))
     .map((script) => ({ name: nameScript(script, project), file: script.file, line: firstLine(script) }));
   return [...files, ...embedded];
 }

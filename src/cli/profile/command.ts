@@ -4,14 +4,14 @@ import { compatOption } from '../terminal/compat-option.ts';
 import { beforeOption, dataOption } from '../terminal/data-option.ts';
 import { profile } from './profile.ts';
 
-function positive(text: string): number {
+function parsePositive(text: string): number {
   const value = Number(text);
   if (!(value > 0 && value <= 86_400))
     throw new InvalidArgumentError('Expected a number above 0, up to 86400.');
   return value;
 }
 
-export function addProfile(program: Command): void {
+export function addProfileCommand(program: Command): void {
   program
     .command('profile')
     .summary('Find the slow lines in a script')
@@ -22,11 +22,11 @@ export function addProfile(program: Command): void {
       '<target...>',
       'a script (a Lua file, or src/limit.ts:TAKE) followed by "keys , arguments", or a command to run',
     )
-    .option('-s, --seconds <n>', 'with a script: how long to keep running it', positive, 2)
+    .option('-s, --seconds <n>', 'with a script: how long to keep running it', parsePositive, 2)
     .addOption(dataOption())
     .addOption(beforeOption())
     .addOption(compatOption())
-    .option('-t, --top <n>', 'number of lines to show', positive, 20)
+    .option('-t, --top <n>', 'number of lines to show', parsePositive, 20)
     .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools')
     .passThroughOptions()
     .addHelpText(

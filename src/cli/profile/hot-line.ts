@@ -15,26 +15,26 @@ export interface HotLine extends FileLine {
   readonly samples: Map<string, number>;
 }
 
-export type Finder = (text: string, line: number) => FileLine | undefined;
+export type LineLocator = (text: string, line: number) => FileLine | undefined;
 
 /** Returns the lines of all scripts, sorted by sample count in descending order. */
-export function hotLines(profiles: readonly ScriptProfile[], find: Finder): readonly HotLine[] {
+export function collectHotLines(profiles: readonly ScriptProfile[], find: LineLocator): readonly HotLine[] {
   const lines = new Map<string, HotLine>();
   for (const { source, places } of profiles.flatMap(({ scripts }) => scripts)) {
     const texts = source.split('\n');
     for (const place of places) {
       const at = find(source, place.line) ?? { path: titleOf(texts), line: place.line };
-      add(
+      addSamples(
         lines,
         { ...at, source: texts[place.line - 1]?.trim() ?? '' },
         { place, find: (line) => find(source, line)?.line ?? line },
       );
     }
   }
-  return [...lines.values()].sort((a, b) => totalOf(b) - totalOf(a));
+  return [...lines.values()].sort((a, b) => totalSamplesOf(b) - totalSamplesOf(a));
 }
 
-function add(
+function addSamples(
   lines: Map<string, HotLine>,
   at: FileLine & { readonly source: string },
   { place, find }: { readonly place: SampledPosition; readonly find: (line: number) => number },
@@ -55,7 +55,7 @@ function titleOf(texts: readonly string[]): string {
   return `(${code.slice(0, 30)}…)`;
 }
 
-export function totalOf({ samples }: HotLine): number {
+export function totalSamplesOf({ samples }: HotLine): number {
   let total = 0;
   for (const each of samples.values()) total += each;
   return total;

@@ -5,22 +5,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ByteString, fromText } from '../../base/bytes.ts';
-import { OriginalData } from '../../embedded/engine/debug/original-data.ts';
+import { OriginalDataRestorer } from '../../embedded/engine/debug/original-data.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import { profiledScripts } from '../../embedded/engine/script/profiled-scripts.ts';
+import { createProfilingRunner } from '../../embedded/engine/script/profiled-scripts.ts';
 import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
-import { mentionedLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
+import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { type ScriptProfile, ScriptProfiler } from '../../embedded/scripting/profile/script-profiler.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { EXCLUDE, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { readNamedScript, readProject } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
-import { NOTHING_RAN, runWithDirectory } from '../terminal/run-command.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
-import { type FileLine, type Finder, hotLines } from './hot-line.ts';
-import { cpuProfileOf, profileTable } from './report.ts';
+import { collectHotLines, type FileLine, type LineLocator } from './hot-line.ts';
+import { buildCpuProfile, formatProfileTables } from './report.ts';
 
 interface ProfileOptions extends DataOptions {
   readonly seconds: number;
@@ -29,74 +29,76 @@ interface ProfileOptions extends DataOptions {
 }
 
 /** With fewer samples than this, the report warns that its percentages are imprecise. */
-const FEW_SAMPLES = 200;
+const MIN_RELIABLE_SAMPLES = 200;
 
 export async function profile(words: readonly string[], options: ProfileOptions): Promise<void> {
   const [what = ''] = words;
-  const { profiles, find } =
+  const { profiles, locateLine } =
     what === '-' || isScript(what) ? await profileScript(words, options) : await profileCommand(words);
-  const lines = hotLines(profiles, find);
+  const lines = collectHotLines(profiles, locateLine);
   const runs = profiles.reduce((sum, each) => sum + each.runs, 0);
   const ms = profiles.reduce((sum, each) => sum + each.ms, 0);
   if (runs === 0) {
-    console.error(NOTHING_RAN);
+    console.error(NOTHING_RAN_MESSAGE);
     return;
   }
   const samples = lines.reduce((sum, line) => [...line.samples.values()].reduce((a, b) => a + b, sum), 0);
   const head = `${runs} ${runs === 1 ? 'run' : 'runs'} in ${formatDuration(ms)}, ${formatDuration(ms / runs)} each; ${samples} samples`;
-  process.stdout.write(`${head}${samples < FEW_SAMPLES ? ', too few for accurate percentages' : ''}\n\n`);
-  if (samples > 0) process.stdout.write(profileTable(lines, options.top));
+  process.stdout.write(
+    `${head}${samples < MIN_RELIABLE_SAMPLES ? ', too few for accurate percentages' : ''}\n\n`,
+  );
+  if (samples > 0) process.stdout.write(formatProfileTables(lines, options.top));
   if (options.output === undefined) return;
   mkdirSync(dirname(options.output), { recursive: true });
-  writeFileSync(options.output, cpuProfileOf(lines, { root: process.cwd(), ms }));
+  writeFileSync(options.output, buildCpuProfile(lines, { root: process.cwd(), ms }));
 }
 
 function formatDuration(ms: number): string {
   return ms < 1 ? `${(1000 * ms).toFixed(1)} µs` : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 }
 
-interface Profiled {
+interface ProfileResult {
   readonly profiles: readonly ScriptProfile[];
-  readonly find: Finder;
+  readonly locateLine: LineLocator;
 }
 
-async function profileCommand(words: readonly string[]): Promise<Profiled> {
-  const { written: profiles, code } = await runWithDirectory<ScriptProfile>(words, PROFILE_DIRECTORY_ENV);
+async function profileCommand(words: readonly string[]): Promise<ProfileResult> {
+  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(words, PROFILE_DIRECTORY_ENV);
   process.exitCode = code;
   const texts = new Set(profiles.flatMap(({ scripts }) => scripts.map(({ source }) => source)));
   const places = new Map<string, FileLine>();
   const project = readProject({
     root: process.cwd(),
     include: ['**/*.lua', JAVASCRIPT_FILES],
-    exclude: EXCLUDE,
+    exclude: EXCLUDED_GLOBS,
   });
   for (const text of texts)
-    for (const { path, lines } of project.sent(text))
-      for (const [line, own] of lines) places.set(`${line}:${text}`, { path, line: own });
-  return { profiles, find: (text, line) => places.get(`${line}:${text}`) };
+    for (const { path, lineMap } of project.findSourceFiles(text))
+      for (const [line, own] of lineMap) places.set(`${line}:${text}`, { path, line: own });
+  return { profiles, locateLine: (text, line) => places.get(`${line}:${text}`) };
 }
 
 async function profileScript(
   [file = '', ...words]: readonly string[],
   options: ProfileOptions,
-): Promise<Profiled> {
+): Promise<ProfileResult> {
   const whole = await readNamedScript(file);
   const profiler = new ScriptProfiler();
   const engine = await openEngine(options, ({ core }) => {
-    core.scripts.make = () => profiledScripts(core, profiler);
+    core.scripts.make = () => createProfilingRunner(core, profiler);
   });
   try {
-    const request = requestOf(engine, whole.text, { file, words });
+    const request = prepareRequest(engine, whole.text, { file, words });
     profiler.reset();
-    repeat(engine, request, { profiler, seconds: options.seconds });
-    const find = (_text: string, line: number): FileLine => {
+    runRepeatedly(engine, request, { profiler, seconds: options.seconds });
+    const locateLine = (_text: string, line: number): FileLine => {
       const { file: path, line: own } = originOf(whole, line);
       return { path: path === '-' ? '(standard input)' : path, line: own };
     };
-    return { profiles: [profiler.profile], find };
+    return { profiles: [profiler.profile], locateLine };
   } catch (error) {
     const { message } = error as Error;
-    throw new Error([message, ...mentionedLines(message, whole)].join('\n'));
+    throw new Error([message, ...mapErrorLines(message, whole)].join('\n'));
   } finally {
     await engine.close();
   }
@@ -107,7 +109,7 @@ type Request = readonly [name: string, ...words: Buffer[]];
 const bufferOf = (word: ByteString): Buffer => Buffer.from(word, 'latin1');
 
 /** Builds the EVAL or FCALL request to profile. A library is loaded into the engine first. */
-function requestOf(
+function prepareRequest(
   engine: Engine,
   source: ByteString,
   { file, words }: { readonly file: string; readonly words: readonly string[] },
@@ -130,12 +132,12 @@ function requestOf(
 const WARM_UP_FRACTION = 0.2;
 
 /** Runs a script in a loop, restoring the original data after each run. */
-function repeat(
+function runRepeatedly(
   engine: Engine,
   [name, ...words]: Request,
   { profiler, seconds }: { readonly profiler: ScriptProfiler; readonly seconds: number },
 ): void {
-  const data = new OriginalData(engine);
+  const data = new OriginalDataRestorer(engine);
   const start = performance.now();
   let isWarm = false;
   for (let ms = 0; ms < 1000 * seconds; ms = performance.now() - start) {

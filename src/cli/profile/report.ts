@@ -1,15 +1,15 @@
 /** The profiler's output formats: a table, and V8's .cpuprofile. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type HotLine, totalOf } from './hot-line.ts';
+import { type HotLine, totalSamplesOf } from './hot-line.ts';
 
 const MAX_SOURCE_LENGTH = 60;
 
-function percent(part: number, all: number): string {
+function formatPercent(part: number, all: number): string {
   return `${((100 * part) / all).toFixed(1)} %`;
 }
 
-function table(rows: readonly (readonly string[])[]): string {
+function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => (row[i] ?? '').length)));
   const last = widths.length - 1;
   return rows
@@ -25,44 +25,46 @@ function table(rows: readonly (readonly string[])[]): string {
 }
 
 /** Formats tables of the slowest lines and the slowest commands. */
-export function profileTable(lines: readonly HotLine[], max: number): string {
-  const all = lines.reduce((sum, line) => sum + totalOf(line), 0);
+export function formatProfileTables(lines: readonly HotLine[], max: number): string {
+  const all = lines.reduce((sum, line) => sum + totalSamplesOf(line), 0);
   const rows = rowsOf(lines)
     .slice(0, max)
-    .map(({ place, source, total, inCommands }) => [
-      percent(total, all),
-      percent(inCommands, all),
-      place,
+    .map(({ location, source, totalSamples, commandSamples }) => [
+      formatPercent(totalSamples, all),
+      formatPercent(commandSamples, all),
+      location,
       source.length > MAX_SOURCE_LENGTH ? `${source.slice(0, MAX_SOURCE_LENGTH)}…` : source,
     ]);
-  const commands = commandsOf(lines)
+  const commands = countSamplesByCommand(lines)
     .slice(0, max)
-    .map(([name, count]) => [percent(count, all), name]);
-  const others = commands.length === 0 ? '' : `\n${table([['time', 'command'], ...commands])}\n`;
-  return `${table([['time', 'in commands', 'line', ''], ...rows])}\n${others}`;
+    .map(([name, count]) => [formatPercent(count, all), name]);
+  const others = commands.length === 0 ? '' : `\n${formatTable([['time', 'command'], ...commands])}\n`;
+  return `${formatTable([['time', 'in commands', 'line', ''], ...rows])}\n${others}`;
 }
 
 interface Row {
-  readonly place: string;
+  readonly location: string;
   readonly source: string;
-  total: number;
-  inCommands: number;
+  totalSamples: number;
+  commandSamples: number;
 }
 
 /** Returns one row per source line, merging the entries of a line that belongs to several functions. */
 function rowsOf(lines: readonly HotLine[]): readonly Row[] {
   const rows = new Map<string, Row>();
   for (const line of lines) {
-    const place = `${line.path}:${line.line}`;
-    const row = rows.get(place) ?? { place, source: line.source, total: 0, inCommands: 0 };
-    rows.set(place, row);
-    row.total += totalOf(line);
-    row.inCommands += totalOf(line) - (line.samples.get('') ?? 0);
+    const location = `${line.path}:${line.line}`;
+    const row = rows.get(location) ?? { location, source: line.source, totalSamples: 0, commandSamples: 0 };
+    rows.set(location, row);
+    row.totalSamples += totalSamplesOf(line);
+    row.commandSamples += totalSamplesOf(line) - (line.samples.get('') ?? 0);
   }
-  return [...rows.values()].sort((a, b) => b.total - a.total);
+  return [...rows.values()].sort((a, b) => b.totalSamples - a.totalSamples);
 }
 
-function commandsOf(lines: readonly HotLine[]): readonly (readonly [name: string, samples: number])[] {
+function countSamplesByCommand(
+  lines: readonly HotLine[],
+): readonly (readonly [name: string, samples: number])[] {
   const commands = new Map<string, number>();
   for (const [name, count] of lines.flatMap(({ samples }) => [...samples]))
     if (name !== '') commands.set(name, count + (commands.get(name) ?? 0));
@@ -81,7 +83,7 @@ interface Node {
  * Builds a .cpuprofile with the Lua functions and the Redis commands that they call. The order of its samples is
  * arbitrary.
  */
-export function cpuProfileOf(
+export function buildCpuProfile(
   lines: readonly HotLine[],
   { root, ms }: { readonly root: string; readonly ms: number },
 ): string {

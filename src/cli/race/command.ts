@@ -1,25 +1,25 @@
 /** The `race` subcommand and its options. It exits with 1 for a race, and with 2 if nothing could be checked. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { FAULTS, type Fault } from '../../test-tools/race/schedule/move.ts';
+import { FAULT_KINDS, type Fault } from '../../test-tools/race/schedule/move.ts';
 import { race } from './race.ts';
 
 /** The fault names with spaces replaced by hyphens, so that they need no quotes in a shell. */
-const FAULT_NAMES = FAULTS.map((fault) => fault.replace(' ', '-')).join(', ');
+const FAULT_NAMES = FAULT_KINDS.map((fault) => fault.replace(' ', '-')).join(', ');
 
-function readFaults(words: string): readonly Fault[] {
+function parseFaults(words: string): readonly Fault[] {
   return words.split(',').map((word) => {
-    const found = FAULTS.find((fault) => fault === word.trim().replace('-', ' '));
+    const found = FAULT_KINDS.find((fault) => fault === word.trim().replace('-', ' '));
     if (found === undefined) throw new InvalidArgumentError(`Expected one or more of ${FAULT_NAMES}.`);
     return found;
   });
 }
 
-function readPositive(word: string): number {
+function parsePositive(word: string): number {
   if (!(Number(word) > 0)) throw new InvalidArgumentError('Expected a number above 0.');
   return Number(word);
 }
 
-export function addRace(program: Command): void {
+export function addRaceCommand(program: Command): void {
   program
     .command('race')
     .summary('Find race conditions in code that uses Redis')
@@ -27,13 +27,13 @@ export function addRace(program: Command): void {
       "Find race conditions by running concurrent callers in every interleaving of their Redis commands. You don't need a Redis server or assertions. Exits with code 1 if it finds a race, or 2 if it can't run the check.\n\nThe file can also export these options of explore(): setup, finally, always, refused, cacheKeys, steps, background, client, sharesClient and faults.",
     )
     .argument('<file>', 'a module that exports `clients`, an array of functions that each get a Redis client')
-    .option('-s, --seconds <n>', 'time limit for the search, instead of the default budget', readPositive)
+    .option('-s, --seconds <n>', 'time limit for the search, instead of the default budget', parsePositive)
     .option(
       '-n, --schedules <n>',
       'maximum number of schedules to try, instead of the default budget',
-      readPositive,
+      parsePositive,
     )
-    .option('-f, --faults <kinds>', `comma-separated faults to inject: ${FAULT_NAMES}`, readFaults)
+    .option('-f, --faults <kinds>', `comma-separated faults to inject: ${FAULT_NAMES}`, parseFaults)
     .option('-o, --order <letters>', 'run only the schedule with this replay code, such as abba')
     .option('--svg <file>', 'write a diagram of the race as an SVG file')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))

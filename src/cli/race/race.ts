@@ -16,7 +16,7 @@ type Flags = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> 
 /** The options of `explore` that a file may export, by name or in its default export. */
 type Exports = Partial<ExploreOptions> & { readonly default?: Partial<ExploreOptions> };
 
-const OPTIONS = [
+const EXPORTED_OPTION_NAMES = [
   'setup',
   'finally',
   'always',
@@ -73,7 +73,7 @@ async function readOptions(path: string): Promise<ExploreOptions> {
       `${path} must export an array called \`clients\`, as in: export const clients = [(redis) => …, (redis) => …]`,
     );
   const options = Object.fromEntries(
-    OPTIONS.flatMap((name) => (own[name] === undefined ? [] : [[name, own[name]]])),
+    EXPORTED_OPTION_NAMES.flatMap((name) => (own[name] === undefined ? [] : [[name, own[name]]])),
   );
   const callers = (list: 'clients' | 'background') =>
     (own[list] ?? []).map(

@@ -3,7 +3,7 @@
  * them.
  */
 import { type Command, InvalidArgumentError } from 'commander';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
 import { compatOption } from '../terminal/compat-option.ts';
@@ -19,7 +19,7 @@ interface SentinelOptions {
   readonly compat?: CompatServer;
 }
 
-export function addSentinel(program: Command): void {
+export function addSentinelCommand(program: Command): void {
   program
     .command('sentinel')
     .summary('Start a master with replicas and sentinels')
@@ -27,18 +27,18 @@ export function addSentinel(program: Command): void {
       'Start a Redis master with replicas and sentinels, so that you can test how your application handles a failover. All of them run in one process and keep their data in memory.',
     )
     .option('-n, --name <name>', 'master name that clients ask the sentinels for', 'mymaster')
-    .option('-r, --replicas <count>', 'number of replicas', count, 2)
-    .option('-s, --sentinels <count>', 'number of sentinels', count, 3)
+    .option('-r, --replicas <count>', 'number of replicas', parseCount, 2)
+    .option('-s, --sentinels <count>', 'number of sentinels', parseCount, 3)
     .option(
       '-p, --port <port>',
       'port of the first sentinel; the others use the next ports, and 0 picks free ones',
-      count,
+      parseCount,
       26379,
     )
     .option(
       '--server-port <port>',
       'port of the master; the replicas use the next ports, and 0 picks free ones',
-      count,
+      parseCount,
       6379,
     )
     .option('-h, --host <address>', 'address to listen on', '127.0.0.1')
@@ -66,7 +66,7 @@ async function run({ port, serverPort, requirepass, ...options }: SentinelOption
     const isOfSystem = error instanceof Error && 'syscall' in error;
     throw isOfSystem
       ? new Error(
-          `cannot listen on consecutive ports from ${host}:${serverPort} and ${host}:${port}: ${reasonOf(error)}`,
+          `cannot listen on consecutive ports from ${host}:${serverPort} and ${host}:${port}: ${describeSystemError(error)}`,
         )
       : error;
   });
@@ -79,7 +79,7 @@ async function run({ port, serverPort, requirepass, ...options }: SentinelOption
   process.once('SIGTERM', stop);
 }
 
-function count(text: string): number {
+function parseCount(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 0 || value > 65_535)
     throw new InvalidArgumentError('Expected an integer from 0 to 65535.');

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { isSingleNodeConfig, startSingleNodeCluster } from '../../embedded/topology/single-node-cluster.ts';
 import { replaceFile } from './replace-file.ts';
@@ -23,13 +23,13 @@ export function startNode(core: Core, name: string): void {
     );
   startSingleNodeCluster(core, {
     port: config.port || config['tls-port'],
-    saved: isOurs ? found : undefined,
-    save: (text) => {
+    savedConfig: isOurs ? found : undefined,
+    saveConfig: (text) => {
       if (path === undefined || !isOurs) return;
       try {
         replaceFile(path, bytes(text));
       } catch (error) {
-        log.write('warning', `Cannot save the slots to ${path}: ${reasonOf(error)}`);
+        log.write('warning', `Cannot save the slots to ${path}: ${describeSystemError(error)}`);
       }
     },
   });

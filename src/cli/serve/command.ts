@@ -4,7 +4,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { compatOption } from '../terminal/compat-option.ts';
-import { port } from '../terminal/port.ts';
+import { parsePort } from '../terminal/port.ts';
 import { readOptionLines } from './option-lines.ts';
 import { type ServeRequest, serve } from './serve.ts';
 
@@ -22,7 +22,7 @@ interface ServeOptions {
   readonly quiet?: boolean;
 }
 
-export function addServe(program: Command): void {
+export function addServeCommand(program: Command): void {
   program
     .command('serve')
     .summary('Start a Redis server')
@@ -30,16 +30,20 @@ export function addServe(program: Command): void {
       'Start a server that any Redis client can connect to. Its data is kept in memory unless you pass --dir. The "Ready" log line shows the address, and SIGINT or SIGTERM shuts the server down cleanly.\n\nEvery redis.conf setting is also an option, which overrides the configuration file. tidelock logs settings that have no effect, and refuses to start if an unsupported one affects access or data.',
     )
     .usage('[redis.conf] [options] [--<setting> <value>...]')
-    .option('-p, --port <port>', 'TCP port; 0 picks a free one (default: 6379)', port)
+    .option('-p, --port <port>', 'TCP port; 0 picks a free one (default: 6379)', parsePort)
     .option('-h, --host <address>', 'address to listen on (default: 127.0.0.1)')
     .option('-s, --unixsocket <path>', 'listen on this Unix socket instead of TCP; add --port to use both')
     .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
-    .option('--http-port <port>', "also serve Upstash's REST protocol on this port; 0 picks a free one", port)
+    .option(
+      '--http-port <port>',
+      "also serve Upstash's REST protocol on this port; 0 picks a free one",
+      parsePort,
+    )
     .option(
       '--http-token <token>',
       'token that HTTP clients must send; required with a password, or a host other than localhost',
     )
-    .option('--databases <count>', 'number of databases (default: 16)', positive)
+    .option('--databases <count>', 'number of databases (default: 16)', parsePositive)
     .addOption(compatOption())
     .option(
       '--skip-modules',
@@ -70,11 +74,11 @@ Examples:
   # Use a configuration file, but override its port
   npx tidelock serve redis.conf --port 7000`,
     )
-    .action((options: ServeOptions, command: Command) => serve(requestOf(command, options)));
+    .action((options: ServeOptions, command: Command) => serve(toServeRequest(command, options)));
 }
 
 /** Exits with an error for an argument that is not a known option. */
-function requestOf(command: Command, options: ServeOptions): ServeRequest {
+function toServeRequest(command: Command, options: ServeOptions): ServeRequest {
   const {
     port,
     host,
@@ -100,14 +104,14 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
   try {
     const given = file === undefined ? command.args : command.args.slice(1);
     // The remaining arguments come last, so that `--bind`, which can list several addresses, overrides `--host`.
-    const lines = [...readOptionLines(words, own), ...readOptionLines(given, own)];
-    return { file, lines, http, compat, skipModules, isQuiet: quiet };
+    const directives = [...readOptionLines(words, own), ...readOptionLines(given, own)];
+    return { file, directives, http, compat, skipModules, isQuiet: quiet };
   } catch (error) {
     return command.error(`error: ${error instanceof Error ? error.message : error}`);
   }
 }
 
-function positive(text: string): number {
+function parsePositive(text: string): number {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1 || count > 10_000)
     throw new InvalidArgumentError('Expected an integer from 1 to 10000.');

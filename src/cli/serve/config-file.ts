@@ -10,49 +10,49 @@ import { readText } from '../../script-tools/project/file/read-text.ts';
 export interface Directive {
   /** The first word, in lower case. */
   readonly name: string;
-  readonly words: readonly ByteString[];
+  readonly args: readonly ByteString[];
   /** A trailing comment, starting at its `#`. tidelock accepts this, but redis-server would refuse to start. */
   readonly comment?: string;
   /** The location to show in messages, such as `redis.conf:12`. */
-  readonly place: string;
+  readonly location: string;
 }
 
 /** Limits nested includes, so that circular ones don't recurse forever. */
-const MAX_DEPTH = 16;
+const MAX_INCLUDE_DEPTH = 16;
 
-/** The `place` of settings that come from the command line. */
-export const COMMAND_LINE = 'command line';
+/** The `location` of settings that come from the command line. */
+export const COMMAND_LINE_LOCATION = 'command line';
 
 /** @throws Error with the file and line, if the file can't be read or parsed */
 export async function readConfigurationFile(path: string, depth = 0): Promise<readonly Directive[]> {
-  if (depth > MAX_DEPTH)
+  if (depth > MAX_INCLUDE_DEPTH)
     throw new Error(
-      `${path}: includes are nested more than ${MAX_DEPTH} deep: check for a file that includes itself`,
+      `${path}: includes are nested more than ${MAX_INCLUDE_DEPTH} deep: check for a file that includes itself`,
     );
   const text = await readText(path, 'the configuration file');
   const lines = text.split(lineEndOf(text) === '\r' ? '\r' : '\n');
   const found = lines.flatMap((line, index) => parseDirective(line, `${path}:${index + 1}`) ?? []);
-  return withIncluded(found, path, depth);
+  return expandIncludes(found, path, depth);
 }
 
 /**
  * Replaces each `include` line with the lines of the files that it names.
  * @throws Error if an included file can't be read or parsed
  */
-export async function withIncluded(
+export async function expandIncludes(
   lines: readonly Directive[],
   path: string,
   depth = 0,
 ): Promise<readonly Directive[]> {
   const found: Directive[] = [];
   for (const line of lines) {
-    const { name, words, place } = line;
-    if (name === 'include' && words.length === 0)
-      throw new Error(`${place}: include requires the path of a file`);
+    const { name, args, location } = line;
+    if (name === 'include' && args.length === 0)
+      throw new Error(`${location}: include requires the path of a file`);
     if (name !== 'include') found.push(line);
     else
-      for (const pattern of words)
-        for (const file of filesOf(toText(pattern), path))
+      for (const pattern of args)
+        for (const file of resolveIncludePattern(toText(pattern), path))
           found.push(...(await readConfigurationFile(file, depth + 1)));
   }
   return found;
@@ -68,15 +68,16 @@ export function lineEndOf(text: string): '\n' | '\r\n' | '\r' {
 }
 
 /** Parses one line. Returns undefined for a comment or a blank line. */
-export function parseDirective(line: string, place: string): Directive | undefined {
+export function parseDirective(line: string, location: string): Directive | undefined {
   // Don't use `trim`: it also removes the byte A0, which is the last byte of many UTF-8 characters.
   const text = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '');
   if (text === '' || text.startsWith('#')) return undefined;
   const [name, ...words] = splitArguments(text) ?? [];
-  if (name === undefined) throw new Error(`${place}: a quote is not closed, or is not followed by a space`);
+  if (name === undefined)
+    throw new Error(`${location}: a quote is not closed, or is not followed by a space`);
   const values = words.slice(0, countValues(toLower(name), words));
   const comment = toText(words.slice(values.length).join(' ') as ByteString);
-  return { name: toLower(name), words: values, place, ...(comment !== '' && { comment }) };
+  return { name: toLower(name), args: values, location, ...(comment !== '' && { comment }) };
 }
 
 /**
@@ -95,7 +96,7 @@ function countValues(name: string, words: readonly ByteString[]): number {
  * Resolves an `include` pattern: first in the working directory, as redis-server does, and then next to the including
  * file.
  */
-function filesOf(pattern: string, from: string): readonly string[] {
+function resolveIncludePattern(pattern: string, from: string): readonly string[] {
   const directory = dirname(pattern);
   const name = basename(pattern);
   const isPattern = /[*?[]/.test(name);

@@ -66,8 +66,10 @@ export function rewriteConfiguration(before: ByteString, core: Core, hasAclFile:
 }
 
 function linesFor({ name, rule }: Parameter, value: string): readonly string[] {
-  if (name === 'save') return value === '' ? ['save ""'] : groups(value, 2).map((pair) => `save ${pair}`);
-  if (name === 'client-output-buffer-limit') return groups(value, 4).map((limit) => `${name} ${limit}`);
+  if (name === 'save')
+    return value === '' ? ['save ""'] : splitIntoGroups(value, 2).map((pair) => `save ${pair}`);
+  if (name === 'client-output-buffer-limit')
+    return splitIntoGroups(value, 4).map((limit) => `${name} ${limit}`);
   if (rule.kind === 'memory') return [`${name} ${formatMemory(Number(value))}`];
   const isText =
     rule.kind === 'text' || rule.kind === 'file name' || rule.kind === 'events' || rule.kind === 'addresses';
@@ -76,7 +78,7 @@ function linesFor({ name, rule }: Parameter, value: string): readonly string[] {
   ];
 }
 
-function groups(value: string, size: number): readonly string[] {
+function splitIntoGroups(value: string, size: number): readonly string[] {
   const words = value.split(' ');
   return Array.from({ length: Math.ceil(words.length / size) }, (_, i) =>
     words.slice(i * size, (i + 1) * size).join(' '),

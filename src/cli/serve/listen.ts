@@ -1,7 +1,7 @@
 /** Opens the listeners of `tidelock serve`: the TCP port, the TLS port and the Unix socket. */
 
-import { reasonOf } from '../../base/system-error.ts';
-import { CANNOT_LISTEN, type MovePort, TLS_UPDATE_FAILED } from '../../embedded/core/port/listening.ts';
+import { describeSystemError } from '../../base/system-error.ts';
+import { CANNOT_LISTEN, type RebindPort, TLS_UPDATE_FAILED } from '../../embedded/core/port/listening.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { type Setting, settingText } from './setting.ts';
@@ -27,7 +27,7 @@ export async function listen(engine: Engine, settings: readonly Setting[]): Prom
   const secured = tlsPort === 0 ? [] : [await openTlsPort(engine, { port: tlsPort, host })];
   const plain =
     isTcp || path !== ''
-      ? [await open(engine, { ...(isTcp && { port, host }), ...(path !== '' && { path }) })]
+      ? [await openListener(engine, { ...(isTcp && { port, host }), ...(path !== '' && { path }) })]
       : [];
   const servers = [...plain, ...secured];
   if (servers.length === 0)
@@ -37,7 +37,7 @@ export async function listen(engine: Engine, settings: readonly Setting[]): Prom
 }
 
 /** `--http-port` and `--http-token`. */
-export interface HttpRequest {
+export interface HttpListenOptions {
   readonly port: number;
   readonly token: string | undefined;
 }
@@ -46,17 +46,17 @@ export interface HttpRequest {
 export function listenHttp(
   engine: Engine,
   settings: readonly Setting[],
-  { port, token }: HttpRequest,
+  { port, token }: HttpListenOptions,
 ): Promise<Server> {
   const host = hostsOf(settingText(settings, 'bind') ?? '');
-  return open(engine, { port, host, http: token === undefined || { token } });
+  return openListener(engine, { port, host, http: token === undefined || { token } });
 }
 
 /** Lets CONFIG SET open a port that wasn't opened at start-up. */
 function openPortsOnConfigSet(engine: Engine): void {
   const { listening, log } = engine.core;
   const opening =
-    (start: typeof openTlsPort): MovePort =>
+    (start: typeof openTlsPort): RebindPort =>
     async (port, host) => {
       if (port === 0) return undefined;
       try {
@@ -68,7 +68,7 @@ function openPortsOnConfigSet(engine: Engine): void {
         return cause?.syscall === undefined ? TLS_UPDATE_FAILED : CANNOT_LISTEN;
       }
     };
-  listening.port ??= opening(open);
+  listening.port ??= opening(openListener);
   listening['tls-port'] ??= opening(openTlsPort);
 }
 
@@ -78,13 +78,18 @@ function hostsOf(bind: string): readonly string[] {
   return hosts.length === 0 ? [DEFAULT_HOST] : hosts;
 }
 
-async function open(engine: Engine, options: ListenOptions & { host?: readonly string[] }): Promise<Server> {
+async function openListener(
+  engine: Engine,
+  options: ListenOptions & { host?: readonly string[] },
+): Promise<Server> {
   try {
     return await engine.listen(options);
   } catch (error) {
     const places = (options.host ?? []).map((host) => `${host}:${options.port}`);
     if (options.path !== undefined) places.push(options.path);
-    throw new Error(`cannot listen on ${places.join(' and ')}: ${reasonOf(error)}`, { cause: error });
+    throw new Error(`cannot listen on ${places.join(' and ')}: ${describeSystemError(error)}`, {
+      cause: error,
+    });
   }
 }
 
@@ -95,7 +100,7 @@ async function openTlsPort(
 ): Promise<Server> {
   const { core } = engine;
   const { tlsOptionsOf } = await import('./tls.ts');
-  const server = await open(engine, { ...place, tls: tlsOptionsOf(core) });
+  const server = await openListener(engine, { ...place, tls: tlsOptionsOf(core) });
   const applyCertificates = (): void => server.setSecureContext(tlsOptionsOf(core));
   core.files = { ...core.files, applyCertificates };
   return server;

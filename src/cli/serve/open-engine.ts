@@ -4,11 +4,17 @@ import { Engine } from '../../embedded/engine/engine.ts';
 import { type Setting, settingText } from './setting.ts';
 
 /** Settings that are passed to the engine when it is created, and so don't need to be applied again. */
-export const USED_BY_ENGINE: readonly string[] = ['databases', 'dir', 'dbfilename', 'save', 'appendonly'];
+export const ENGINE_CREATION_SETTINGS: readonly string[] = [
+  'databases',
+  'dir',
+  'dbfilename',
+  'save',
+  'appendonly',
+];
 
-const DATABASES = 16;
+const DEFAULT_DATABASE_COUNT = 16;
 
-export interface EngineRequest {
+export interface OpenEngineOptions {
   readonly settings: readonly Setting[];
   readonly compat?: CompatServer | undefined;
   /** Whether to skip module data when loading. Defaults to false. */
@@ -21,12 +27,12 @@ export interface EngineRequest {
  * @param prepare is called before the data is loaded
  */
 export async function openEngine(
-  { settings, compat, skipModules = false }: EngineRequest,
+  { settings, compat, skipModules = false }: OpenEngineOptions,
   prepare: (engine: Engine) => Promise<void>,
 ): Promise<Engine> {
   const text = (name: string): string | undefined => settingText(settings, name);
   const own = {
-    databases: Number(text('databases') ?? DATABASES),
+    databases: Number(text('databases') ?? DEFAULT_DATABASE_COUNT),
     ...(compat !== undefined && { compat }),
   };
   const [dir, dbfilename] = [text('dir'), text('dbfilename')];

@@ -12,7 +12,7 @@ const RESERVED_FILES = 48;
  * Lowers `maxclients` to what the limit allows, and stops CONFIG SET from raising it again.
  * @throws Error if the limit leaves no room for clients
  */
-export function fitMaxClients(core: Core, limit = openFileLimit()): void {
+export function capMaxClients(core: Core, limit = openFileLimit()): void {
   if (limit === undefined) return;
   const { config, log } = core;
   const clientLimit = limit - RESERVED_FILES;

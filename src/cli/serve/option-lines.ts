@@ -6,11 +6,11 @@ import { type ByteString, EMPTY, fromText, toLower } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import { findSetting, settingNames } from '../../embedded/core/parameter/other-server.ts';
-import { COMMAND_LINE, type Directive } from './config-file.ts';
+import { COMMAND_LINE_LOCATION, type Directive } from './config-file.ts';
 import { adviceForUnsupported, isDirectiveName } from './setting.ts';
 
-interface Line extends Directive {
-  readonly words: ByteString[];
+interface OptionDirective extends Directive {
+  readonly args: ByteString[];
 }
 
 /**
@@ -23,38 +23,38 @@ export function readOptionLines(
   words: readonly string[],
   ownOptions: readonly string[],
 ): readonly Directive[] {
-  const lines: Line[] = [];
+  const lines: OptionDirective[] = [];
   for (const argument of words) {
     const line = parseOption(argument);
     const last = lines.at(-1);
     if (line !== undefined) lines.push(line);
     else if (last === undefined && isDirectiveName(argument))
       // The first setting may omit its dashes, because redis-server accepts that too.
-      lines.push({ name: toLower(fromText(argument)), words: [], place: COMMAND_LINE });
+      lines.push({ name: toLower(fromText(argument)), args: [], location: COMMAND_LINE_LOCATION });
     else if (last === undefined || (argument.startsWith('--') && !acceptsDashedValue(last)))
-      throw unknownOption(argument, ownOptions);
-    else last.words.push(fromText(argument));
+      throw unknownOptionError(argument, ownOptions);
+    else last.args.push(fromText(argument));
   }
-  for (const { name, words: values } of lines)
+  for (const { name, args: values } of lines)
     if (values.length === 0 && findSetting(name) !== undefined) values.push(EMPTY);
   return lines;
 }
 
 /** Returns undefined if the argument isn't the name of a known setting or directive. */
-function parseOption(argument: string): Line | undefined {
+function parseOption(argument: string): OptionDirective | undefined {
   const [, name = '', value, rest = ''] = /^--([^=\s]+)(?:=(.*)|(\s.*))?$/s.exec(argument) ?? [];
   if (!isDirectiveName(name)) return undefined;
-  const words = value === undefined ? splitArguments(fromText(rest)) : [fromText(value)];
-  if (words === undefined) throw new Error(`--${name}: a quote is not closed`);
-  return { name: toLower(fromText(name)), words, place: COMMAND_LINE };
+  const args = value === undefined ? splitArguments(fromText(rest)) : [fromText(value)];
+  if (args === undefined) throw new Error(`--${name}: a quote is not closed`);
+  return { name: toLower(fromText(name)), args, location: COMMAND_LINE_LOCATION };
 }
 
 /** Whether the next argument can be this setting's value even if it starts with dashes, as a password might. */
-function acceptsDashedValue({ name, words }: Line): boolean {
-  return words.length === 0 && findSetting(name)?.rule.kind === 'text';
+function acceptsDashedValue({ name, args }: OptionDirective): boolean {
+  return args.length === 0 && findSetting(name)?.rule.kind === 'text';
 }
 
-function unknownOption(argument: string, ownOptions: readonly string[]): Error {
+function unknownOptionError(argument: string, ownOptions: readonly string[]): Error {
   const [, name] = /^--([^=\s]+)/.exec(argument) ?? [];
   if (name === undefined) return new Error(`unknown option '${argument}'`);
   const advice = adviceForUnsupported(name);

@@ -13,7 +13,7 @@ import { retryWhileBusy } from '../../base/busy-file.ts';
 import { type ByteString, toBuffer } from '../../base/bytes.ts';
 
 /** A new file may contain passwords, so only its owner can read it. */
-const PRIVATE = 0o600;
+const OWNER_ONLY_MODE = 0o600;
 
 /**
  * Keeps the old file's permissions. If the path is a symlink, replaces its target.
@@ -23,7 +23,7 @@ export function replaceFile(path: string, content: ByteString): void {
   const old = statSync(path, { throwIfNoEntry: false });
   const target = old === undefined ? path : realpathSync(path);
   const temporary = `${target}.${process.pid}.tmp`;
-  const file = openSync(temporary, 'w', old?.mode ?? PRIVATE);
+  const file = openSync(temporary, 'w', old?.mode ?? OWNER_ONLY_MODE);
   try {
     try {
       writeFileSync(file, toBuffer(content));

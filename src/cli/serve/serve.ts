@@ -2,7 +2,7 @@
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { bytes, toText } from '../../base/bytes.ts';
 import { VERSION } from '../../base/package-version.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { Config } from '../../embedded/core/parameter/config.ts';
@@ -10,15 +10,15 @@ import type { LogLine } from '../../embedded/core/parameter/log.ts';
 import type { ServerAddress } from '../../embedded/core/port/replication.ts';
 import type { Server } from '../../embedded/network/server.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
-import { type Directive, readConfigurationFile, withIncluded } from './config-file.ts';
-import { type HttpRequest, listen, listenHttp } from './listen.ts';
-import { openEngine, USED_BY_ENGINE } from './open-engine.ts';
-import { fitMaxClients } from './open-file-limit.ts';
-import { defineUsers, pathOf, serverFiles, sizeOfData } from './server-files.ts';
+import { type Directive, expandIncludes, readConfigurationFile } from './config-file.ts';
+import { type HttpListenOptions, listen, listenHttp } from './listen.ts';
+import { ENGINE_CREATION_SETTINGS, openEngine } from './open-engine.ts';
+import { capMaxClients } from './open-file-limit.ts';
+import { createServerFiles, defineUsers, pathOf, sizeOfData } from './server-files.ts';
 import {
   applySettings,
   checkSettings,
-  ignoredSettings,
+  describeIgnoredSettings,
   type Setting,
   settingsOf,
   settingText,
@@ -31,23 +31,23 @@ import { boundYoungGeneration } from './young-generation.ts';
  * If there is more data than this, the server starts listening before it has finished loading, and replies with LOADING
  * errors until then. With less, it loads first. redis-server likewise answers no clients until it has loaded this much.
  */
-const MAX_AWAITED_BYTES = 2 * 2 ** 20;
+const MAX_BYTES_BEFORE_LISTEN = 2 * 2 ** 20;
 
 /** The parsed command line. */
 export interface ServeRequest {
   /** The path of the configuration file, if one was given. */
   readonly file: string | undefined;
   /** The settings and directives from the command line. They are applied after those in the file. */
-  readonly lines: readonly Directive[];
-  readonly http?: HttpRequest | undefined;
+  readonly directives: readonly Directive[];
+  readonly http?: HttpListenOptions | undefined;
   readonly compat: CompatServer | undefined;
   readonly skipModules: boolean;
   readonly isQuiet: boolean;
 }
 
 /** Settings that are used to create the engine or its listeners, and so are skipped when the others are applied. */
-const ALREADY_APPLIED: ReadonlySet<string> = new Set([
-  ...USED_BY_ENGINE,
+const STARTUP_SETTINGS: ReadonlySet<string> = new Set([
+  ...ENGINE_CREATION_SETTINGS,
   'port',
   'tls-port',
   'unixsocket',
@@ -58,21 +58,24 @@ export async function serve(request: ServeRequest): Promise<void> {
   boundYoungGeneration();
   const { file } = request;
   const inFile = file === undefined ? [] : await readConfigurationFile(file);
-  const lines = sortLines([...inFile, ...(await withIncluded(request.lines, ''))]);
+  const lines = groupDirectives([...inFile, ...(await expandIncludes(request.directives, ''))]);
   const settings = settingsOf(lines.settings);
   checkSettings(settings);
   const text = (name: string): string => settingText(settings, name) ?? '';
-  const master = masterOf(text('replicaof'));
+  const master = parseReplicaOf(text('replicaof'));
   let servers: readonly Server[] = [];
   const engine = await openEngine({ ...request, settings }, async (opened) => {
     const { core } = opened;
-    applySettings(core, settings, ALREADY_APPLIED);
+    applySettings(core, settings, STARTUP_SETTINGS);
     renameCommands(core, lines.renames);
-    core.files = serverFiles(core, { configuration: file, users: pathOf(text('aclfile'), core.config) });
+    core.files = createServerFiles(core, {
+      configuration: file,
+      users: pathOf(text('aclfile'), core.config),
+    });
     readUsers(core, lines.users);
-    if (!request.isQuiet) opened.on('log', printerFor(pathOf(text('logfile'), core.config)));
-    fitMaxClients(core);
-    if ((await sizeOfData(core)) > MAX_AWAITED_BYTES) servers = await listen(opened, settings);
+    if (!request.isQuiet) opened.on('log', createLogWriter(pathOf(text('logfile'), core.config)));
+    capMaxClients(core);
+    if ((await sizeOfData(core)) > MAX_BYTES_BEFORE_LISTEN) servers = await listen(opened, settings);
   });
   const giveUp = async (error: unknown): Promise<never> => {
     await engine.close();
@@ -94,15 +97,15 @@ export async function serve(request: ServeRequest): Promise<void> {
     'notice',
     `tidelock ${VERSION}, ${dir === '' ? 'in memory' : `data in ${dir}`}, compatible with ${emulatedServerName(engine.core)}`,
   );
-  for (const { comment, place } of inFile)
+  for (const { comment, location } of inFile)
     if (comment !== undefined)
       log.write(
         'warning',
-        `${place}: redis-server would reject this comment after a value. Move it to its own line`,
+        `${location}: redis-server would reject this comment after a value. Move it to its own line`,
       );
-  warn(engine.core, settings);
+  logWarnings(engine.core, settings);
   if (http !== undefined) log.write('notice', `Serving Upstash's REST protocol at ${http.url}`);
-  announce(engine.core, servers);
+  logListeners(engine.core, servers);
   if (text('pidfile') !== '') writePidFile(engine.core, pathOf(text('pidfile'), config));
   shutDownOnSignal(engine);
   warmUp();
@@ -114,15 +117,15 @@ function emulatedServerName({ compat: { product, version } }: Core): string {
 }
 
 /** The configuration's lines, grouped by kind. */
-interface SortedLines {
+interface GroupedDirectives {
   readonly settings: readonly Directive[];
   readonly users: readonly Directive[];
   readonly renames: readonly Directive[];
 }
 
-function sortLines(lines: readonly Directive[]): SortedLines {
+function groupDirectives(lines: readonly Directive[]): GroupedDirectives {
   const module = lines.find(({ name }) => name === 'loadmodule');
-  if (module !== undefined) throw new Error(`${module.place}: this server cannot load modules`);
+  if (module !== undefined) throw new Error(`${module.location}: this server cannot load modules`);
   const named = (wanted: string): readonly Directive[] => lines.filter(({ name }) => name === wanted);
   const settings = lines.filter(({ name }) => name !== 'user' && name !== 'rename-command');
   return { settings, users: named('user'), renames: named('rename-command') };
@@ -134,16 +137,16 @@ function sortLines(lines: readonly Directive[]): SortedLines {
  */
 function renameCommands(core: Core, lines: readonly Directive[]): void {
   if (lines.length > 0) core.commands = core.commands.copy();
-  for (const { words, place } of lines) {
-    const [from, to] = words;
-    if (from === undefined || to === undefined || words.length > 2)
+  for (const { args, location } of lines) {
+    const [from, to] = args;
+    if (from === undefined || to === undefined || args.length > 2)
       throw new Error(
-        `${place}: rename-command requires the old name and the new name, or "" to disable the command`,
+        `${location}: rename-command requires the old name and the new name, or "" to disable the command`,
       );
     try {
       core.commands.rename(from, to);
     } catch (error) {
-      throw new Error(`${place}: ${(error as Error).message}`);
+      throw new Error(`${location}: ${(error as Error).message}`);
     }
   }
 }
@@ -152,7 +155,7 @@ function readUsers(core: Core, lines: readonly Directive[]): void {
   const { loadUsers } = core.files ?? {};
   if (loadUsers !== undefined && lines.length > 0)
     throw new Error(
-      `${lines[0]?.place}: cannot combine user lines with aclfile: define all users in one place`,
+      `${lines[0]?.location}: cannot combine user lines with aclfile: define all users in one place`,
     );
   defineUsers(core, lines);
   const problem = loadUsers?.();
@@ -163,14 +166,14 @@ function readUsers(core: Core, lines: readonly Directive[]): void {
  * Returns the function that writes log lines: to `logfile` if it is set, and otherwise to standard output.
  * @throws Error if the log file can't be written
  */
-function printerFor(logfile: string): (line: LogLine) => void {
+function createLogWriter(logfile: string): (line: LogLine) => void {
   if (logfile === '') return (line) => console.log(formatLogLine(line, new Date()));
   const print = (text: string): void => appendFileSync(logfile, text);
   try {
     print('');
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const reason = isMissing ? 'its directory does not exist' : reasonOf(error);
+    const reason = isMissing ? 'its directory does not exist' : describeSystemError(error);
     throw new Error(`cannot write the logfile ${logfile}: ${reason}`);
   }
   return (line) => {
@@ -188,10 +191,10 @@ function printerFor(logfile: string): (line: LogLine) => void {
  * Logs the settings that tidelock ignores or only partly supports, and warns if the server is exposed without a
  * password.
  */
-function warn(core: Core, settings: readonly Setting[]): void {
+function logWarnings(core: Core, settings: readonly Setting[]): void {
   const { config, log } = core;
   const text = (name: string): string => settingText(settings, name) ?? '';
-  for (const line of ignoredSettings(core, settings)) log.write('notice', line);
+  for (const line of describeIgnoredSettings(core, settings)) log.write('notice', line);
   if (config['cluster-enabled'])
     log.write(
       'notice',
@@ -210,7 +213,7 @@ function warn(core: Core, settings: readonly Setting[]): void {
   if (exposure !== undefined) log.write('warning', exposure);
 }
 
-function announce({ log }: Core, servers: readonly Server[]): void {
+function logListeners({ log }: Core, servers: readonly Server[]): void {
   for (const server of servers) {
     if (server.port !== 0 && server.path !== undefined)
       log.write('notice', `The server is now ready to accept connections at ${server.path}`);
@@ -224,7 +227,7 @@ function writePidFile({ log }: Core, path: string): void {
     writeFileSync(path, `${process.pid}\n`);
     process.once('exit', () => rmSync(path, { force: true }));
   } catch (error) {
-    log.write('warning', `Cannot write the pidfile ${path}: ${reasonOf(error)}`);
+    log.write('warning', `Cannot write the pidfile ${path}: ${describeSystemError(error)}`);
   }
 }
 
@@ -232,7 +235,7 @@ function writePidFile({ log }: Core, path: string): void {
  * Parses the value of `replicaof`, which is `host port` or `no one`.
  * @throws Error if the value is invalid
  */
-function masterOf(replicaof: string): ServerAddress | undefined {
+function parseReplicaOf(replicaof: string): ServerAddress | undefined {
   if (replicaof === '' || /^no one$/i.test(replicaof)) return undefined;
   const [, host, port] = /^(\S+)[ :](\d{1,5})$/.exec(replicaof) ?? [];
   if (host === undefined || Number(port) > 65535)

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { MESSAGES } from '../../embedded/core/acl/rule-error.ts';
 import type { User } from '../../embedded/core/acl/user.ts';
 import { applyRules, formatUsers, parseUsers } from '../../embedded/core/acl/user-list.ts';
@@ -42,7 +42,7 @@ export async function sizeOfData({ config }: Core): Promise<number> {
   return paths.reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
-export function serverFiles(core: Core, { configuration = '-', users }: FilePaths): ServerFiles {
+export function createServerFiles(core: Core, { configuration = '-', users }: FilePaths): ServerFiles {
   const hasUserFile = users !== '';
   const configurationPath = resolve(configuration);
   return {
@@ -66,7 +66,7 @@ function loadUsers(core: Core, path: string): string | undefined {
     text = decodeText(readFileSync(path));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    const reason = code === 'ENOENT' ? 'No such file or directory' : reasonOf(error);
+    const reason = code === 'ENOENT' ? 'No such file or directory' : describeSystemError(error);
     return `Error loading ACLs, opening file '${path}': ${reason}`;
   }
   const read = parseUsers(text, path, core.users);
@@ -82,16 +82,16 @@ function loadUsers(core: Core, path: string): string | undefined {
 export function defineUsers(core: Core, lines: readonly Directive[]): void {
   const { users } = core;
   const defined = new Set<string>();
-  for (const { words, place } of lines) {
-    const [name, ...rules] = words;
+  for (const { args, location } of lines) {
+    const [name, ...rules] = args;
     if (name === undefined || /[\s\0]/.test(name))
-      throw new Error(`${place}: user requires a name without spaces, followed by ACL rules`);
-    if (defined.has(name)) throw new Error(`${place}: the user ${name} is already defined`);
+      throw new Error(`${location}: user requires a name without spaces, followed by ACL rules`);
+    if (defined.has(name)) throw new Error(`${location}: the user ${name} is already defined`);
     defined.add(name);
     const user = users.draft(name);
     const [problem] = applyRules(user, rules, '');
     if (problem !== undefined)
-      throw new Error(`${place}: ${describeInvalidRule(users.draft(name), rules)}${textOf(problem)}`);
+      throw new Error(`${location}: ${describeInvalidRule(users.draft(name), rules)}${textOf(problem)}`);
     if (name === users.default.name) users.default.copyFrom(user);
     else users.add(user);
   }

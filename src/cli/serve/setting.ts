@@ -12,11 +12,11 @@ import {
   applyParameter,
   isIgnored,
   type Parameter,
-  readParameter,
+  parseParameterValue,
 } from '../../embedded/core/parameter/parameter.ts';
 import { findParameterOf } from '../../embedded/core/parameter/parameter-table.ts';
 import type { Value } from '../../embedded/core/parameter/parameter-type.ts';
-import { COMMAND_LINE, type Directive } from './config-file.ts';
+import { COMMAND_LINE_LOCATION, type Directive } from './config-file.ts';
 
 export interface Setting {
   /** The name and location to show in messages, such as `--maxclients` or `redis.conf:12: maxclients`. */
@@ -51,11 +51,16 @@ const UNSUPPORTED_SETTINGS: readonly (readonly [name: RegExp, advice: string])[]
 ];
 
 /** Directives that aren't settings. */
-const OTHER_NAMES: ReadonlySet<string> = new Set(['include', 'loadmodule', 'rename-command', 'user']);
+const NON_SETTING_DIRECTIVES: ReadonlySet<string> = new Set([
+  'include',
+  'loadmodule',
+  'rename-command',
+  'user',
+]);
 
 /** Whether a configuration file may have a line that begins with this word. */
 export function isDirectiveName(name: string): boolean {
-  return OTHER_NAMES.has(name.toLowerCase()) || findSetting(name) !== undefined;
+  return NON_SETTING_DIRECTIVES.has(name.toLowerCase()) || findSetting(name) !== undefined;
 }
 
 /**
@@ -64,13 +69,13 @@ export function isDirectiveName(name: string): boolean {
  */
 export function settingsOf(directives: readonly Directive[]): readonly Setting[] {
   const settings = new Map<Parameter, Setting>();
-  for (const { name, words: written, place } of directives) {
+  for (const { name, args: written, location } of directives) {
     const parameter = findSetting(name);
     if (parameter === undefined) {
       const shown = toText(name as ByteString);
-      throw new Error(`${place}: unknown setting '${shown}'${adviceFor(shown)}`);
+      throw new Error(`${location}: unknown setting '${shown}'${adviceFor(shown)}`);
     }
-    const label = place === COMMAND_LINE ? `--${name}` : `${place}: ${name}`;
+    const label = location === COMMAND_LINE_LOCATION ? `--${name}` : `${location}: ${name}`;
     const words = splitValues(parameter, written);
     checkValueCount(label, parameter, words);
     const before =
@@ -145,7 +150,7 @@ export function applySettings(
 }
 
 /** Returns a log message for each setting that was accepted but has no effect. */
-export function ignoredSettings(core: Core, settings: readonly Setting[]): readonly string[] {
+export function describeIgnoredSettings(core: Core, settings: readonly Setting[]): readonly string[] {
   return [...lastOfEach(settings)]
     .map((setting) => forEmulatedVersion(core, setting))
     .filter(({ parameter, value }) => isIgnored(parameter, value))
@@ -168,7 +173,7 @@ function lastOfEach(settings: readonly Setting[]): Iterable<Setting> {
 }
 
 function readSetting(config: Config, { name, parameter, value }: Setting): Value {
-  const parsed = readParameter(config, parameter, { text: value, atStart: true });
+  const parsed = parseParameterValue(config, parameter, { text: value, atStart: true });
   if ('problem' in parsed) throw new Error(`${name} ${toText(value) || "''"}: ${parsed.problem}`);
   return parsed.value;
 }

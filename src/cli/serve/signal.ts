@@ -34,7 +34,7 @@ export function shutDownOnSignal(engine: Engine): void {
       if (isReady) shutDown(engine, signal);
     };
     slices.whenFree(() => {
-      const isNow = optionsOf(core, signal).includes('now');
+      const isNow = shutdownOptionsFor(core, signal).includes('now');
       const caughtUp = core.replication.used?.replicas.drainBeforeShutdown({ isNow });
       if (caughtUp === undefined) end(true);
       else void caughtUp.then((isReady) => slices.whenFree(() => end(isReady)));
@@ -49,7 +49,7 @@ export function shutDownOnSignal(engine: Engine): void {
 function shutDown(engine: Engine, signal: Signal): void {
   const { log } = engine.core;
   try {
-    engine.call('SHUTDOWN', ...optionsOf(engine.core, signal));
+    engine.call('SHUTDOWN', ...shutdownOptionsFor(engine.core, signal));
   } catch (error) {
     log.write('warning', 'Errors trying to shut down the server. Check the logs for more information.');
     log.write('warning', `The server is still running: ${(error as Error).message}`);
@@ -57,7 +57,7 @@ function shutDown(engine: Engine, signal: Signal): void {
 }
 
 /** Returns the SHUTDOWN options for a signal. An in-memory server gets none, because it has nothing to save. */
-function optionsOf({ config }: Core, signal: Signal): readonly string[] {
+function shutdownOptionsFor({ config }: Core, signal: Signal): readonly string[] {
   const parameter = findParameter(`shutdown-on-${signal}`);
   const value = parameter === undefined ? 'default' : formatParameter(config, parameter);
   return value === 'default' || config.dir === '' ? [] : value.split(' ');

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureVersion, TlsOptions } from 'node:tls';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { findParameter, formatParameter, type Parameter } from '../../embedded/core/parameter/parameter.ts';
 import { pathOf } from './server-files.ts';
@@ -14,11 +14,12 @@ import { pathOf } from './server-files.ts';
 export function tlsOptionsOf({ config }: Core): TlsOptions {
   const text = (name: string): string => formatParameter(config, findParameter(`tls-${name}`) as Parameter);
   const path = (name: string): string => pathOf(text(name), config);
-  const file = (name: string): Buffer | undefined => (text(name) === '' ? undefined : read(name, path(name)));
+  const file = (name: string): Buffer | undefined =>
+    text(name) === '' ? undefined : readTlsFile(name, path(name));
   const [cert, key] = [file('cert-file'), file('key-file')];
   if (cert === undefined || key === undefined)
     throw new Error('--tls-port requires --tls-cert-file and --tls-key-file');
-  const authorities = [file('ca-cert-file') ?? [], ...filesIn(path('ca-cert-dir'))].flat();
+  const authorities = [file('ca-cert-file') ?? [], ...readFilesIn(path('ca-cert-dir'))].flat();
   const clients = text('auth-clients');
   if (clients !== 'no' && authorities.length === 0)
     throw new Error(
@@ -36,12 +37,12 @@ export function tlsOptionsOf({ config }: Core): TlsOptions {
     ...(ciphers !== '' && { ciphers }),
     ...(dhparam !== undefined && { dhparam }),
     honorCipherOrder: text('prefer-server-ciphers') === 'yes',
-    ...versionsOf(text('protocols')),
+    ...parseTlsVersions(text('protocols')),
   };
 }
 
 /** Converts a list such as `TLSv1.2 TLSv1.3` to a minimum and a maximum version. */
-function versionsOf(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVersion'> {
+function parseTlsVersions(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVersion'> {
   const versions = protocols
     .split(/\s+/)
     .filter((each) => each !== '')
@@ -52,16 +53,16 @@ function versionsOf(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVers
   return { minVersion: versions[0] as SecureVersion, maxVersion: versions.at(-1) as SecureVersion };
 }
 
-function filesIn(directory: string): readonly Buffer[] {
+function readFilesIn(directory: string): readonly Buffer[] {
   return directory === ''
     ? []
-    : readdirSync(directory).map((name) => read('ca-cert-dir', join(directory, name)));
+    : readdirSync(directory).map((name) => readTlsFile('ca-cert-dir', join(directory, name)));
 }
 
-function read(name: string, path: string): Buffer {
+function readTlsFile(name: string, path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new Error(`--tls-${name} ${path}: ${reasonOf(error)}`);
+    throw new Error(`--tls-${name} ${path}: ${describeSystemError(error)}`);
   }
 }

@@ -3,13 +3,13 @@
  * script needs many of them. A first script of 100 lines takes about 20 ms without this, and a third of that with it.
  */
 import { Engine } from '../../embedded/engine/engine.ts';
-import { isObserved } from '../../embedded/engine/option/environment.ts';
+import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 
 /** The delay before each warm-up script, so that waiting clients are served first. */
 const PAUSE_MS = 50;
 
 /** These scripts use common Lua constructs and libraries. Their results don't matter. */
-const SCRIPTS = [
+const WARM_UP_SCRIPTS = [
   "return redis.call('GET', KEYS[1])",
   `local key, limit, words = KEYS[1], tonumber(ARGV[1]), {'a', 'b', n = 2}
 local function later(time, ms)
@@ -39,9 +39,9 @@ return {tokens, limit - tokens, #words}`,
 /** Runs the scripts in a separate engine, so that they leave nothing behind in the user's. */
 export function warmUp(): void {
   // `tidelock coverage` and similar commands must see only the user's scripts.
-  if (isObserved()) return;
+  if (isRunningUnderTool()) return;
   const engine = new Engine();
-  const scripts = SCRIPTS.values();
+  const scripts = WARM_UP_SCRIPTS.values();
   const runNext = (): void => {
     const { value: script } = scripts.next();
     if (script === undefined) {

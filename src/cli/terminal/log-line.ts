@@ -4,11 +4,16 @@
  */
 import type { LogLevel, LogLine } from '../../embedded/core/parameter/log.ts';
 
-const MARKS: Readonly<Record<LogLevel, string>> = { debug: '.', verbose: '-', notice: '*', warning: '#' };
+const SYMBOL_BY_LEVEL: Readonly<Record<LogLevel, string>> = {
+  debug: '.',
+  verbose: '-',
+  notice: '*',
+  warning: '#',
+};
 
 export function formatLogLine({ level, message }: LogLine, at: Date): string {
   const [, month = '', day = '', year = ''] = at.toDateString().split(' ');
   const time = at.toTimeString().slice(0, 8);
   const ms = String(at.getMilliseconds()).padStart(3, '0');
-  return `${process.pid}:M ${day} ${month} ${year} ${time}.${ms} ${MARKS[level]} ${message}`;
+  return `${process.pid}:M ${day} ${month} ${year} ${time}.${ms} ${SYMBOL_BY_LEVEL[level]} ${message}`;
 }

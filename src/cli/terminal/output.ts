@@ -1,6 +1,6 @@
 /** Prints errors with passwords removed, and tolerates a closed output pipe. */
 
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { secretsIn, withoutSecrets } from './redaction.ts';
 
 /**
@@ -29,6 +29,6 @@ export function handleClosedOutput({ isServer }: { isServer: boolean }): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (isServer || error.code === 'EPIPE') return;
-      fail(`cannot write the output: ${reasonOf(error)}`);
+      fail(`cannot write the output: ${describeSystemError(error)}`);
     });
 }

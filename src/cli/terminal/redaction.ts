@@ -3,12 +3,12 @@
  * server.
  */
 
-const HIDDEN = '***';
+const REDACTED = '***';
 
 /** Options whose value is a password, including misspelt ones. */
-const PASSWORD_OPTION = /^(-a|--?[\w-]*(?:pas|pw|auth|secret|token)[\w-]*)(?:=(.*))?$/is;
+const PASSWORD_OPTION_PATTERN = /^(-a|--?[\w-]*(?:pas|pw|auth|secret|token)[\w-]*)(?:=(.*))?$/is;
 /** Matches the credentials in a URL: everything between `://` and the last `@`. */
-const USER_INFO = /:\/\/(\S*)@/;
+const URL_CREDENTIALS_PATTERN = /:\/\/(\S*)@/;
 /**
  * Passwords shorter than this are only redacted where they form a whole word. Redacting them inside other words would
  * let a reader guess them from the missing letters.
@@ -18,18 +18,18 @@ const MIN_SUBSTRING_LENGTH = 4;
 /** Returns all passwords that appear in the command-line arguments. */
 export function secretsIn(args: readonly string[]): readonly string[] {
   const found = args.flatMap((word, i) => {
-    const [, option, value] = PASSWORD_OPTION.exec(word) ?? [];
+    const [, option, value] = PASSWORD_OPTION_PATTERN.exec(word) ?? [];
     if (option !== undefined) return [value ?? args[i + 1] ?? ''];
-    const userInfo = USER_INFO.exec(word)?.[1] ?? '';
+    const userInfo = URL_CREDENTIALS_PATTERN.exec(word)?.[1] ?? '';
     const password = userInfo.slice(userInfo.indexOf(':') + 1);
-    return [password, decoded(password)];
+    return [password, tryDecodeUri(password)];
   });
   // Sort the longest first, because one password may contain another.
   return [...new Set(found)].filter((each) => each !== '').sort((a, b) => b.length - a.length);
 }
 
 /** Like decodeURIComponent, but returns the input unchanged if it contains an invalid escape. */
-export function decoded(text: string): string {
+export function tryDecodeUri(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -39,13 +39,13 @@ export function decoded(text: string): string {
 
 /** Replaces the given passwords, and the credentials in any URL, with `***`. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
-  let shown = text.replace(/(:\/\/)(?!\[)\S*@/g, `$1${HIDDEN}@`);
+  let shown = text.replace(/(:\/\/)(?!\[)\S*@/g, `$1${REDACTED}@`);
   for (const secret of secrets)
-    if (secret.length >= MIN_SUBSTRING_LENGTH) shown = shown.replaceAll(secret, HIDDEN);
-    else shown = shown.replace(new RegExp(`(?<!\\w)${escaped(secret)}(?!\\w)`, 'g'), HIDDEN);
+    if (secret.length >= MIN_SUBSTRING_LENGTH) shown = shown.replaceAll(secret, REDACTED);
+    else shown = shown.replace(new RegExp(`(?<!\\w)${escapeRegExp(secret)}(?!\\w)`, 'g'), REDACTED);
   return shown;
 }
 
-function escaped(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 }

@@ -49,14 +49,14 @@ export async function runCommand(
   }
 }
 
-export const NOTHING_RAN =
+export const NOTHING_RAN_MESSAGE =
   'No script ran on tidelock. Scripts that run on a real Redis server are not visible: see docs/test-tools/testing.md to run your tests on tidelock.';
 
 /**
  * Runs a command with `variable` set to a temporary directory, to which its engines write JSON files such as coverage
  * data. Returns the parsed files and the command's exit code.
  */
-export async function runWithDirectory<Content>(
+export async function runAndCollectFiles<Content>(
   words: readonly string[],
   variable: string,
 ): Promise<{ readonly written: readonly Content[]; readonly code: number }> {

@@ -1,20 +1,20 @@
 /** Starts a user's command, and reports its outcome with the exit codes of a shell. */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { exitCodeOf } from './signal.ts';
 import { spawnOnWindows } from './windows-command.ts';
 
-const NOT_EXECUTABLE = 126;
-const NOT_FOUND = 127;
+const EXIT_NOT_EXECUTABLE = 126;
+const EXIT_NOT_FOUND = 127;
 
 export class CommandNotStarted extends Error {
   readonly exitCode: number;
 
   constructor(command: string, cause: unknown) {
     const hint = /\s/.test(command) ? ' (do not put quotes around the whole command)' : '';
-    super(`cannot run ${command}: ${reasonOf(cause)}${hint}`, { cause });
+    super(`cannot run ${command}: ${describeSystemError(cause)}${hint}`, { cause });
     const isMissing = command === '' || (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    this.exitCode = isMissing ? NOT_FOUND : NOT_EXECUTABLE;
+    this.exitCode = isMissing ? EXIT_NOT_FOUND : EXIT_NOT_EXECUTABLE;
   }
 }
 

@@ -7,7 +7,7 @@ import { statSync } from 'node:fs';
 import { delimiter, extname, resolve } from 'node:path';
 
 /** The commands that are built into cmd.exe, and make sense on their own. */
-const BUILTIN =
+const CMD_BUILTIN_PATTERN =
   /^(call|cd|copy|date|del|dir|echo|erase|exit|for|if|md|mkdir|mklink|move|pause|rd|ren|rename|rmdir|set|start|time|type|ver)$/i;
 
 /** With the option `shell`, even a program is started through cmd.exe. */
@@ -16,13 +16,13 @@ export function spawnOnWindows(
   args: readonly string[],
   options: SpawnOptions,
 ): ChildProcess {
-  const file = BUILTIN.test(command) ? command : findCommand(command, options);
+  const file = CMD_BUILTIN_PATTERN.test(command) ? command : findCommand(command, options);
   // Node reports a missing command, as it does on other systems.
   if (file === undefined) return spawn(command, args, { ...options, shell: false });
   if (!options.shell && /\.(exe|com)$/i.test(file)) return spawn(file, args, options);
   if (args.some((argument) => /[\r\n]/.test(argument)))
     throw new Error('cmd.exe would cut off an argument at its line break');
-  return spawn([file, ...args].map(quotedForWindows).join(' '), { ...options, shell: true });
+  return spawn([file, ...args].map(quoteForWindows).join(' '), { ...options, shell: true });
 }
 
 /** Searches as cmd.exe does: in the working directory and then in PATH, with each extension in PATHEXT. */
@@ -51,7 +51,7 @@ function isFile(path: string): boolean {
 }
 
 /** Quotes an argument for cmd.exe. That expands `%NAME%` even between quotes, so each `%` is escaped outside of them. */
-export function quotedForWindows(argument: string): string {
+export function quoteForWindows(argument: string): string {
   return argument === '' ? '""' : argument.split('%').map(quotePart).join('^%');
 }
 

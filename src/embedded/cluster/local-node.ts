@@ -4,33 +4,33 @@
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';
-import { tooManyArguments } from '../../base/error-reply.ts';
+import { subcommandSyntaxError } from '../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../base/reply.ts';
 import type { RoutingMode } from '../core/client/routing-mode.ts';
 import type { Session } from '../core/client/session.ts';
 import type { Command } from '../core/command/command.ts';
 import type { Outcome } from '../core/command/outcome.ts';
 import type { Core } from '../core/core.ts';
-import type { Membership, ScriptRequest } from '../core/port/membership.ts';
+import type { ClusterMembership, ScriptRequest } from '../core/port/membership.ts';
 import type { Database } from '../keyspace/database.ts';
 import { bumpConfigEpoch } from './gossip/claim.ts';
-import { takeOver } from './gossip/election.ts';
-import { MANUAL_FAILOVER_MS, receive } from './gossip/receive.ts';
+import { promoteToMaster } from './gossip/election.ts';
+import { handleMessage, MANUAL_FAILOVER_MS } from './gossip/receive.ts';
 import { tick } from './gossip/tick.ts';
 import type { Bus, NodeLinks, Receiver } from './node/bus.ts';
-import { releaseClients } from './node/release-clients.ts';
-import { Role } from './node/role.ts';
-import { announcedAddress, settingsOf } from './node/settings.ts';
-import { SlotKeys } from './node/slot-keys.ts';
+import { redirectClientsOfLostSlots } from './node/release-clients.ts';
+import { ReplicationRole } from './node/role.ts';
+import { announcedAddress, readClusterSettings } from './node/settings.ts';
+import { SlotKeyIndex } from './node/slot-keys.ts';
 import { SlotMigrations } from './node/slot-migrations.ts';
-import { Traffic } from './node/traffic.ts';
-import { type Request, redirection, routeRequests } from './route/redirection.ts';
-import { rejectionInCluster } from './route/rejected-command.ts';
-import { rejectionOfScriptCall } from './route/script-call.ts';
+import { BusMessageStats } from './node/traffic.ts';
+import { type Request, redirectionError, routeRequests } from './route/redirection.ts';
+import { checkCommandInCluster } from './route/rejected-command.ts';
+import { checkScriptCall } from './route/script-call.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { isMaster, type NodeAddress } from './state/member.ts';
 import type { Message } from './state/message.ts';
-import { type NodeData, Step } from './state/step.ts';
+import { ClusterStep, type NodeData } from './state/step.ts';
 import { CLUSTER_HANDLERS } from './subcommand/table.ts';
 
 /**
@@ -43,59 +43,59 @@ const MAX_ARGUMENTS: ReadonlyMap<string, number> = new Map([
   ['reset', 1],
 ]);
 
-const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
+const TRANSACTION_ENDING_COMMANDS: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
 
-export class LocalNode implements Membership, Receiver {
+export class LocalNode implements ClusterMembership, Receiver {
   readonly core: Core;
   readonly state: ClusterState;
-  readonly role: Role;
+  readonly role: ReplicationRole;
   readonly migrations: SlotMigrations;
   readonly #bus: Bus;
   readonly #links: NodeLinks;
-  readonly #traffic = new Traffic();
+  readonly #messageStats = new BusMessageStats();
   readonly #data: NodeData;
-  readonly slotKeys: SlotKeys;
+  readonly slotKeys: SlotKeyIndex;
   /** Called after each CLUSTER subcommand, before its reply is sent. */
   afterSubcommand = (): void => {};
   #version = 0;
-  #isPausing = false;
+  #isPausingWrites = false;
 
   constructor(core: Core, state: ClusterState, bus: Bus) {
     this.core = core;
     this.state = state;
     this.#bus = bus;
     this.#links = bus.attach(this);
-    this.slotKeys = new SlotKeys(core.keyspace.databases[0] as Database, core.world);
+    this.slotKeys = new SlotKeyIndex(core.keyspace.databases[0] as Database, core.world);
     this.migrations = new SlotMigrations(this, bus);
-    const role = new Role(core, bus, state.myself.address);
+    const role = new ReplicationRole(core, bus, state.myself.address);
     this.role = role;
     this.#data = {
       get offset() {
         return role.offset;
       },
-      get ageMs() {
-        return role.ageMs;
+      get dataAgeMs() {
+        return role.dataAgeMs;
       },
       isKnownReachable: (address) => this.#links.isConnected(address),
-      newestKeys: (slot, count) => this.slotKeys.newest(slot, count),
+      newestKeys: (slot, count) => this.slotKeys.newestKeys(slot, count),
       countKeys: (slot) => this.slotKeys.count(slot),
-      slotsInUse: () => this.slotKeys.inUse(),
+      slotsInUse: () => this.slotKeys.slotsInUse(),
       catchUp: () => role.catchUp(),
     };
-    state.settings = settingsOf(core.config);
+    state.settings = readClusterSettings(core.config);
     core.config['cluster-enabled'] = true;
     core.cluster = this;
-    this.#announce();
+    this.#updateAnnouncedAddress();
   }
 
   configured(): void {
-    this.perform((step) => {
-      this.#announce();
+    this.runStep((step) => {
+      this.#updateAnnouncedAddress();
       step.mustAnnounce = true;
     });
   }
 
-  #announce(): void {
+  #updateAnnouncedAddress(): void {
     const { myself, home } = this.state;
     myself.address = announcedAddress(this.core.config, home);
     this.#links.readdress(myself.address);
@@ -105,7 +105,7 @@ export class LocalNode implements Membership, Receiver {
     return this.state.myself.address;
   }
 
-  get #isOpen(): boolean {
+  get #isAloneWithoutSlots(): boolean {
     return this.state.isAlone && this.state.myself.slots.size === 0;
   }
 
@@ -120,48 +120,49 @@ export class LocalNode implements Membership, Receiver {
 
   refusalOf(session: Session, command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
     const mode = session.routing;
-    if (mode === undefined || this.#isOpen) return undefined;
+    if (mode === undefined || this.#isAloneWithoutSlots) return undefined;
     const isExec = command.name === 'exec';
-    const isQueued = session.transaction !== undefined && !ENDS_TRANSACTION.has(command.name);
+    const isQueued = session.transaction !== undefined && !TRANSACTION_ENDING_COMMANDS.has(command.name);
     beginRequest(mode, !isQueued && command.name !== 'multi');
     const queue = session.transaction?.queue ?? [];
-    if (!isExec && !mayHaveKeys(command)) return rejectionInCluster(command.fullName, argv, this.core.compat);
+    if (!isExec && !mayHaveKeys(command))
+      return checkCommandInCluster(command.fullName, argv, this.core.compat);
     const route = routeRequests(this.state, this.#database(), mode, isExec ? queue : [{ command, argv }]);
     if (route instanceof ErrorReply) return route;
     mode.slot = route.slot;
-    return rejectionInCluster(command.fullName, argv, this.core.compat);
+    return checkCommandInCluster(command.fullName, argv, this.core.compat);
   }
 
   rejectionInScript(mode: RoutingMode, request: ScriptRequest): ErrorReply | undefined {
-    if (this.#isOpen) return undefined;
-    return rejectionOfScriptCall(this.state, this.#database(), mode, request, this.core.compat);
+    if (this.#isAloneWithoutSlots) return undefined;
+    return checkScriptCall(this.state, this.#database(), mode, request, this.core.compat);
   }
 
   movedTo(slot: number): ErrorReply | undefined {
     const owner = this.state.owners.of(slot);
     return owner === undefined || owner === this.state.myself
       ? undefined
-      : redirection(this.state, `MOVED ${slot}`, owner);
+      : redirectionError(this.state, `MOVED ${slot}`, owner);
   }
 
   keyAdded(key: ByteString): void {
-    this.slotKeys.added(key);
+    this.slotKeys.onKeyAdded(key);
   }
 
   dataReplaced(): void {
-    this.slotKeys.replaced();
+    this.slotKeys.onDataReplaced();
   }
 
   answer(session: Session, name: string, argv: readonly ByteString[]): Outcome {
     const handler = CLUSTER_HANDLERS.get(name);
     if (handler === undefined) return setMode(session.routing, name);
-    const words = argv.slice(2);
-    if (words.length > (MAX_ARGUMENTS.get(name) ?? Number.POSITIVE_INFINITY))
-      return tooManyArguments('cluster', argv[1] as ByteString);
-    const { core, migrations, slotKeys: keys } = this;
+    const args = argv.slice(2);
+    if (args.length > (MAX_ARGUMENTS.get(name) ?? Number.POSITIVE_INFINITY))
+      return subcommandSyntaxError('cluster', argv[1] as ByteString);
+    const { core, migrations, slotKeys } = this;
     const isConnected = (address: NodeAddress): boolean => this.#links.isConnected(address);
-    const outcome = this.perform((step) =>
-      handler({ step, core, words, keys, migrations, traffic: this.#traffic, isConnected }),
+    const outcome = this.runStep((step) =>
+      handler({ step, core, args, slotKeys, migrations, messageStats: this.#messageStats, isConnected }),
     );
     this.afterSubcommand();
     return outcome;
@@ -169,16 +170,16 @@ export class LocalNode implements Membership, Receiver {
 
   spread(channel: ByteString, message: ByteString, { isShard }: { readonly isShard: boolean }): void {
     const body = { type: isShard ? 'publishshard' : 'publish', channel, message } as const;
-    this.perform((step) => {
+    this.runStep((step) => {
       const mine = this.state.myMaster;
-      for (const member of step.others())
+      for (const member of step.otherMembers())
         if (!isShard || member === mine || member.master === mine) step.send(member.address, body);
     });
   }
 
   receive(message: Message): void {
-    this.#traffic.count('received', message.type);
-    this.perform((step) => receive(step, message));
+    this.#messageStats.recordMessage('received', message.type);
+    this.runStep((step) => handleMessage(step, message));
     // If the master has restarted, reconnect to it immediately.
     if (message.header.sender === this.state.myself.master?.id) this.updateRole();
   }
@@ -187,21 +188,21 @@ export class LocalNode implements Membership, Receiver {
     const { config, replication } = this.core;
     this.state.myself.noFailover =
       config['cluster-replica-no-failover'] || replication.used?.applyError !== undefined;
-    this.perform(tick);
+    this.runStep(tick);
     this.updateRole();
   }
 
   /** Connects replication to the node's current master, if that is reachable. */
   updateRole(): void {
-    this.role.follow(this.state.myself.master);
+    this.role.replicateFrom(this.state.myself.master);
   }
 
   /** Makes this replica the master at once, without votes, as CLUSTER FAILOVER TAKEOVER does. */
   takeOver(loseLastMs: number): void {
     this.role.promote(loseLastMs);
-    this.perform((step) => {
+    this.runStep((step) => {
       bumpConfigEpoch(step);
-      takeOver(step);
+      promoteToMaster(step);
     });
   }
 
@@ -219,11 +220,11 @@ export class LocalNode implements Membership, Receiver {
   }
 
   keysOf(slot: number): readonly ByteString[] {
-    return this.slotKeys.newest(slot, Number.POSITIVE_INFINITY);
+    return this.slotKeys.newestKeys(slot, Number.POSITIVE_INFINITY);
   }
 
   takeSlots(slots: readonly number[]): void {
-    this.perform((step) => {
+    this.runStep((step) => {
       for (const slot of slots) this.state.assign(slot, this.state.myself);
       bumpConfigEpoch(step);
       step.mustAnnounce = true;
@@ -236,20 +237,20 @@ export class LocalNode implements Membership, Receiver {
   }
 
   /** Runs one step of the cluster logic, then sends its messages and applies its changes. */
-  perform<Result>(work: (step: Step) => Result): Result {
-    const step = new Step(this.state, this.#data, this.core.world);
+  runStep<Result>(work: (step: ClusterStep) => Result): Result {
+    const step = new ClusterStep(this.state, this.#data, this.core.world);
     const result = work(step);
     if (step.mustAnnounce) step.broadcast({ type: 'pong', gossip: step.gossip() });
     for (const { to, message } of step.outbox) {
-      this.#traffic.count('sent', message.type);
+      this.#messageStats.recordMessage('sent', message.type);
       this.#links.send(to, message);
     }
-    for (const { channel, message, isShard } of step.published)
+    for (const { channel, message, isShard } of step.receivedPublishes)
       if (isShard) this.core.pubsub.publishShard(channel, message);
       else this.core.pubsub.publish(channel, message);
     if (this.state.version !== this.#version || step.lostSlots.length > 0)
       this.#afterTopologyChange(step.lostSlots);
-    this.#pause();
+    this.#updateFailoverPause();
     return result;
   }
 
@@ -267,15 +268,15 @@ export class LocalNode implements Membership, Receiver {
     executor.slices.whenFree(() => {
       this.updateRole();
       if (lostSlots.length > 0) executor.background(() => this.#deleteKeys(new Set(lostSlots)));
-      releaseClients(this.core, this.state);
+      redirectClientsOfLostSlots(this.core, this.state);
     });
   }
 
   /** During a manual failover, pauses client writes on the master until the replica has caught up. */
-  #pause(): void {
+  #updateFailoverPause(): void {
     const mustPause = this.state.manualFailover?.replica !== undefined;
-    if (mustPause === this.#isPausing) return;
-    this.#isPausing = mustPause;
+    if (mustPause === this.#isPausingWrites) return;
+    this.#isPausingWrites = mustPause;
     if (mustPause) this.core.clients.startPause('failover', { timeoutMs: MANUAL_FAILOVER_MS, mode: 'write' });
     else this.core.clients.endPause('failover');
   }

@@ -1,6 +1,6 @@
 /** The ACL command. */
 import type { Command } from '../core/command/command.ts';
-import { container } from '../core/run/handler.ts';
+import { containerCommand } from '../core/run/handler.ts';
 import { helpCommand } from '../core/run/help.ts';
 import { load, save } from './acl/file.ts';
 import { cat, dryrun, genpass, log, whoami } from './acl/inspect.ts';
@@ -34,7 +34,7 @@ const help = helpCommand('ACL', { group: 'server', acl: 'slow', since: '6.0.0' }
 ]);
 
 export const aclCommands: readonly Command[] = [
-  container({
+  containerCommand({
     name: 'acl',
     group: 'server',
     summary: 'Manages users and their permissions.',

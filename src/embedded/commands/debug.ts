@@ -1,6 +1,6 @@
 /** DEBUG. Only the subcommands that test suites commonly need are implemented. */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
-import { NO_SUCH_KEY, OUT_OF_MEMORY, tooManyArguments } from '../../base/error-reply.ts';
+import { NO_SUCH_KEY, OUT_OF_MEMORY, subcommandSyntaxError } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../base/reply.ts';
 import { isAllowed } from '../core/client/protected-access.ts';
 import { boundedArg } from '../core/command/argument.ts';
@@ -90,7 +90,7 @@ const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
       return OK;
     },
   },
-  object: { arity: 3, run: (ctx, argv) => describe(ctx, arg(argv, 2)) },
+  object: { arity: 3, run: (ctx, argv) => describeObject(ctx, arg(argv, 2)) },
   digest: { arity: 2, run: (ctx) => new Status(datasetDigest(ctx.keyspace.databases, ctx.compat)) },
   'digest-value': {
     arity: -2,
@@ -137,7 +137,8 @@ const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   replybuffer: {
     arity: 4,
     run: (_ctx, argv) => {
-      if (!/^(peak-reset-time|resizing)$/i.test(arg(argv, 2))) throw tooManyArguments('debug', arg(argv, 2));
+      if (!/^(peak-reset-time|resizing)$/i.test(arg(argv, 2)))
+        throw subcommandSyntaxError('debug', arg(argv, 2));
       return OK;
     },
   },
@@ -193,7 +194,7 @@ const debug = command(
     const fits =
       subcommand !== undefined &&
       (subcommand.arity < 0 ? argv.length >= -subcommand.arity : argv.length === subcommand.arity);
-    if (!fits) throw tooManyArguments('debug', argv[1]);
+    if (!fits) throw subcommandSyntaxError('debug', argv[1]);
     return subcommand.run(ctx, argv);
   },
 );
@@ -203,7 +204,7 @@ function populate(ctx: Context, argv: Argv): Reply {
   const count = boundedArg(arg(argv, 2), 0, MAX_KEYS, NOT_POSITIVE);
   const prefix = argv[3] ?? 'key';
   const size = argv[4] === undefined ? 0 : boundedArg(argv[4], 0, MAX_KEYS, NOT_POSITIVE);
-  if (argv.length > 5) throw tooManyArguments('debug', arg(argv, 1));
+  if (argv.length > 5) throw subcommandSyntaxError('debug', arg(argv, 1));
   for (let i = 0; i < count; i++) {
     const key = bytes(`${prefix}:${i}`);
     if (ctx.db.has(key)) continue;
@@ -230,12 +231,12 @@ function reload({ server }: Context, args: readonly ByteString[]): Reply {
 }
 
 /** Implements DEBUG OBJECT. The address and serialized length are placeholders, since our values have neither. */
-function describe(ctx: Context, key: ByteString): Reply {
+function describeObject(ctx: Context, key: ByteString): Reply {
   const value = ctx.db.peek(key);
   if (value === undefined) throw NO_SUCH_KEY;
   const mark = ctx.db.accessMarkOf(key) ?? 0;
   const idle = decodeIdleAndFrequency(ctx.keyspace, mark).idleSeconds ?? 0;
-  const encoding = encodingOf(value, ctx.server, { key, expires: ctx.db.expiryOf(key) !== undefined });
+  const encoding = encodingOf(value, ctx.server, { key, hasTtl: ctx.db.expiryOf(key) !== undefined });
   return new Status(
     bytes(
       `Value at:0x000000000000 refcount:1 encoding:${encoding} serializedlength:0 lru:${mark % 2 ** 24} lru_seconds_idle:${idle}`,

@@ -1,6 +1,6 @@
 /** The geospatial commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as member from './geo/member.ts';
 import * as search from './geo/search.ts';
 
-export const geoCommands: readonly Command[] = commandsIn(member, search);
+export const geoCommands: readonly Command[] = collectCommands(member, search);

@@ -1,8 +1,8 @@
 /** The hash commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as increment from './hash/increment.ts';
 import * as random from './hash/random.ts';
 import * as read from './hash/read.ts';
 import * as write from './hash/write.ts';
 
-export const hashCommands: readonly Command[] = commandsIn(increment, random, read, write);
+export const hashCommands: readonly Command[] = collectCommands(increment, random, read, write);

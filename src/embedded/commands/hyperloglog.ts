@@ -6,22 +6,22 @@ import { keyAt, keyRange } from '../core/command/key-spec.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 import {
-  bufferOf,
-  readString,
+  lookUpStringForRead,
+  lookUpStringForWrite,
   type StringValue,
   stringLength,
+  toStringBuffer,
   viewOf,
-  writeString,
 } from '../keyspace/value/string.ts';
 import { StringBuffer } from '../keyspace/value/string-buffer.ts';
 import { pfdebug, pfselftest } from './hyperloglog/debug.ts';
 import { estimate } from './hyperloglog/estimate.ts';
-import { patternOf, REGISTERS } from './hyperloglog/pattern.ts';
+import { hashToRegisterAndValue, REGISTER_COUNT } from './hyperloglog/pattern.ts';
 import {
   cachedCardinality,
   DENSE_BYTES,
   estimateCardinality,
-  forgetCardinality,
+  invalidateCardinality,
   isDense,
   mergeSketch,
   raiseDense,
@@ -30,11 +30,11 @@ import {
   writeCardinality,
 } from './hyperloglog/sketch.ts';
 
-const row = { group: 'hyperloglog', since: '2.8.9', arity: -2 } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'hyperloglog', since: '2.8.9', arity: -2 } as const satisfies Partial<CommandSpec>;
 
 const pfadd = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'pfadd',
     summary:
       'Adds elements to a HyperLogLog, which estimates the number of distinct elements in at most 12 KB.',
@@ -47,7 +47,7 @@ const pfadd = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const stored = writeString(ctx, key);
+    const stored = lookUpStringForWrite(ctx, key);
     const changes = stored === undefined ? addToNew(ctx, argv) : addToExisting(ctx, argv, stored);
     if (changes === 0) return 0;
     ctx.wrote('$', 'pfadd', key, changes);
@@ -58,8 +58,8 @@ const pfadd = command(
 function addToNew(ctx: Context, argv: Argv): number {
   const sketch = Sketch.empty();
   const changes = addAll(ctx, argv, sketch) + 1;
-  sketch.forgetCardinality();
-  ctx.db.put(arg(argv, 1), sketch.take());
+  sketch.invalidateCardinality();
+  ctx.db.put(arg(argv, 1), sketch.intoBuffer());
   return changes;
 }
 
@@ -68,8 +68,8 @@ function addToExisting(ctx: Context, argv: Argv, stored: StringValue): number {
     return addInPlace(ctx, argv, stored);
   const sketch = Sketch.of(stored);
   const changes = addAll(ctx, argv, sketch);
-  if (changes > 0) sketch.forgetCardinality();
-  if (changes > 0 || typeof stored !== 'object') ctx.db.put(arg(argv, 1), sketch.take());
+  if (changes > 0) sketch.invalidateCardinality();
+  if (changes > 0 || typeof stored !== 'object') ctx.db.put(arg(argv, 1), sketch.intoBuffer());
   return changes;
 }
 
@@ -77,29 +77,29 @@ function addAll(ctx: Context, argv: Argv, sketch: Sketch): number {
   const maxSparseBytes = ctx.config['hll-sparse-max-bytes'];
   let changes = 0;
   for (let i = 2; i < argv.length; i++) {
-    const pattern = patternOf(arg(argv, i));
-    if (sketch.raise(pattern >> 6, pattern & 63, maxSparseBytes)) changes++;
+    const pattern = hashToRegisterAndValue(arg(argv, i));
+    if (sketch.raiseRegister(pattern >> 6, pattern & 63, maxSparseBytes)) changes++;
   }
   return changes;
 }
 
 /** Adds elements to a dense HyperLogLog in place, which is possible because its length never changes. */
 function addInPlace(ctx: Context, argv: Argv, stored: StringValue): number {
-  const buffer = bufferOf(stored);
+  const buffer = toStringBuffer(stored);
   if (buffer !== stored) ctx.db.put(arg(argv, 1), buffer);
-  const content = buffer.open();
+  const content = buffer.mutableView();
   let changes = 0;
   for (let i = 2; i < argv.length; i++) {
-    const pattern = patternOf(arg(argv, i));
+    const pattern = hashToRegisterAndValue(arg(argv, i));
     if (raiseDense(content, pattern >> 6, pattern & 63)) changes++;
   }
-  if (changes > 0) forgetCardinality(content);
+  if (changes > 0) invalidateCardinality(content);
   return changes;
 }
 
 const pfcount = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'pfcount',
     summary: 'Estimates the number of distinct elements in one or more HyperLogLogs, to within about 1%.',
     complexity: 'O(1) for one key with a cached count, otherwise O(N) for N keys, with a large constant.',
@@ -117,21 +117,21 @@ const pfcount = command(
   (ctx, argv) => {
     if (argv.length > 2) return estimate(unionOf(ctx, argv, 1).registers);
     const key = argv[1];
-    const stored = readString(ctx, key);
+    const stored = lookUpStringForRead(ctx, key);
     if (stored === undefined) return 0;
     const known = cachedCardinality(sketchBytes(stored));
     if (known !== undefined) return known;
-    return recount(ctx, key, stored);
+    return refreshCardinality(ctx, key, stored);
   },
 );
 
 /** Computes the cardinality and caches it in the value. That modifies the key, so the command must be propagated. */
-function recount(ctx: Context, key: ByteString, stored: StringValue): Reply {
+function refreshCardinality(ctx: Context, key: ByteString, stored: StringValue): Reply {
   ctx.db.willChange(key);
   const content = viewOf(stored);
   const cardinality = estimateCardinality(content);
   writeCardinality(content, cardinality);
-  ctx.db.put(key, StringBuffer.over(content));
+  ctx.db.put(key, StringBuffer.fromBuffer(content));
   ctx.touched(key);
   ctx.dirty++;
   return cardinality;
@@ -139,7 +139,7 @@ function recount(ctx: Context, key: ByteString, stored: StringValue): Reply {
 
 const pfmerge = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'pfmerge',
     summary: 'Merges several HyperLogLogs into one.',
     complexity: 'O(N) for N keys, with a large constant.',
@@ -152,12 +152,12 @@ const pfmerge = command(
   (ctx, argv) => {
     const key = argv[1];
     const { registers, hasDense } = unionOf(ctx, argv, 1);
-    const stored = writeString(ctx, key);
+    const stored = lookUpStringForWrite(ctx, key);
     const sketch = stored === undefined ? Sketch.empty() : Sketch.of(stored);
     if (hasDense) sketch.toDense();
-    sketch.raiseAll(registers, ctx.config['hll-sparse-max-bytes']);
-    sketch.forgetCardinality();
-    ctx.db.put(key, sketch.take());
+    sketch.raiseRegisters(registers, ctx.config['hll-sparse-max-bytes']);
+    sketch.invalidateCardinality();
+    ctx.db.put(key, sketch.intoBuffer());
     ctx.wrote('$', 'pfadd', key);
     return OK;
   },
@@ -169,10 +169,10 @@ function unionOf(
   argv: Argv,
   from: number,
 ): { readonly registers: Uint8Array; readonly hasDense: boolean } {
-  const registers = new Uint8Array(REGISTERS);
+  const registers = new Uint8Array(REGISTER_COUNT);
   let hasDense = false;
   for (let i = from; i < argv.length; i++) {
-    const value = readString(ctx, arg(argv, i));
+    const value = lookUpStringForRead(ctx, arg(argv, i));
     if (value === undefined) continue;
     const content = sketchBytes(value);
     hasDense ||= isDense(content);

@@ -6,13 +6,13 @@ import { OK, type Reply, Verbatim } from '../../base/reply.ts';
 import { integerArg, isKeyword } from '../core/command/argument.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
-import { command, container } from '../core/run/handler.ts';
+import { command, containerCommand } from '../core/run/handler.ts';
 import { helpCommand } from '../core/run/help.ts';
 import { keyBytes } from '../keyspace/usage/key-sizes.ts';
-import { diagnosis, heapReport } from './memory/doctor.ts';
-import { statistics } from './memory/statistics.ts';
+import { heapReport, memoryDoctorReport } from './memory/doctor.ts';
+import { memoryStatsReply } from './memory/statistics.ts';
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '4.0.0',
   complexity: 'O(1)',
@@ -26,7 +26,7 @@ const DEFAULT_SAMPLES = 5;
 
 const usage = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'usage',
     summary: 'Estimates how many bytes a key and its value use.',
     complexity: 'O(N) where N is the number of samples',
@@ -60,27 +60,27 @@ function samplesArg(argv: Argv<-3>): number {
 
 const stats = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'stats',
     summary: 'Returns a breakdown of memory usage.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
-  ({ server }) => statistics(server),
+  ({ server }) => memoryStatsReply(server),
 );
 
 const doctor = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'doctor',
     summary: 'Reports memory problems and suggests fixes.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
-  ({ server }) => new Verbatim(bytes(diagnosis(server))),
+  ({ server }) => new Verbatim(bytes(memoryDoctorReport(server))),
 );
 
 const mallocStats = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'malloc-stats',
     summary: 'Returns the size of each V8 heap space.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
@@ -90,7 +90,7 @@ const mallocStats = command(
 
 const purge = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'purge',
     summary: 'Forces a full garbage collection, which takes up to a second per GB.',
     tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
@@ -115,8 +115,8 @@ const help = helpCommand('MEMORY', { group: 'server', acl: 'slow', since: '4.0.0
 ]);
 
 export const memoryCommands: readonly Command[] = [
-  container({
-    ...row,
+  containerCommand({
+    ...baseSpec,
     name: 'memory',
     summary: 'Reports on memory usage.',
     complexity: 'Depends on the subcommand',

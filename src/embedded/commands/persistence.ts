@@ -18,7 +18,7 @@ const NOTHING_TO_CANCEL = new ErrorReply('ERR Background saving is currently not
 const REWRITING = new Status(bytes('Background append only file rewriting started'));
 const REWRITE_SCHEDULED = new Status(bytes('Background append only file rewriting scheduled'));
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '1.0.0',
   acl: 'admin slow dangerous',
@@ -32,7 +32,7 @@ function persistenceOf({ server }: Context): Persistence {
 
 const save = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'save',
     summary: 'Writes an RDB snapshot, blocking other commands until it is done.',
     complexity: 'O(n) where n is the number of keys',
@@ -48,7 +48,7 @@ const save = command(
 
 const bgsave = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bgsave',
     summary: 'Writes an RDB snapshot in the background.',
     complexity: 'O(1)',
@@ -72,7 +72,7 @@ const bgsave = command(
 
 const bgrewriteaof = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bgrewriteaof',
     summary: 'Rewrites the AOF in the background to make it smaller.',
     complexity: 'O(1)',
@@ -88,7 +88,7 @@ const bgrewriteaof = command(
 
 const lastsave = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'lastsave',
     summary: 'Returns the time of the last snapshot, in Unix seconds.',
     complexity: 'O(1)',

@@ -1,6 +1,6 @@
 /** The pub/sub commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as publish from './pubsub/publish.ts';
 import * as subscribe from './pubsub/subscribe.ts';
 
-export const pubsubCommands: readonly Command[] = commandsIn(publish, subscribe);
+export const pubsubCommands: readonly Command[] = collectCommands(publish, subscribe);

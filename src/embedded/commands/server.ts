@@ -1,6 +1,6 @@
 /** Commands about the server or whole databases, including INFO, which clients send when they connect. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as info from './server/info.ts';
 import * as keyspace from './server/keyspace.ts';
 
-export const serverCommands: readonly Command[] = commandsIn(info, keyspace);
+export const serverCommands: readonly Command[] = collectCommands(info, keyspace);

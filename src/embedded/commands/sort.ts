@@ -5,7 +5,7 @@
 
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { WRONG_TYPE } from '../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/work-meter.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../core/command/command.ts';
 import { type KeySpec, keyAt, keysUnknown } from '../core/command/key-spec.ts';
@@ -14,9 +14,9 @@ import { command } from '../core/run/handler.ts';
 import { ListValue } from '../keyspace/value/list.ts';
 import { SetValue } from '../keyspace/value/set.ts';
 import { ZSetValue } from '../keyspace/value/zset.ts';
-import { readSortOptions, type SortOptions, storePositions } from './sort/option.ts';
+import { findStoreKeyPositions, readSortOptions, type SortOptions } from './sort/option.ts';
 import { sortAlphabetically, sortByNumber } from './sort/order.ts';
-import { lookupBy } from './sort/pattern.ts';
+import { createPatternLookup } from './sort/pattern.ts';
 
 type Sortable = ListValue | SetValue | ZSetValue;
 
@@ -29,17 +29,17 @@ const storeKey: KeySpec = keysUnknown({
   flags: 'OW UPDATE',
   notes:
     "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in the argument array",
-  positionsOf: storePositions,
+  positionsOf: findStoreKeyPositions,
 });
 
-const row = {
+const baseSpec = {
   group: 'generic',
   complexity: 'O(N + M*log M) where N is the number of elements and M the number returned.',
   arity: -2,
 } as const satisfies Partial<CommandSpec>;
 const sort = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'sort',
     summary: 'Sorts a list, set or sorted set, and returns or stores the result.',
     since: '1.0.0',
@@ -49,12 +49,12 @@ const sort = command(
     syntax:
       'key [BY pattern@1] [LIMIT offset_count(offset count)] [GET pattern@1 ...GET] [order(ASC|DESC)] [sorting=ALPHA] [STORE destination@2]',
   },
-  (ctx, argv) => run(ctx, argv, true),
+  (ctx, argv) => runSort(ctx, argv, true),
 );
 
 const sortRo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'sort_ro',
     summary: 'Sorts a list, set or sorted set, and returns the result.',
     since: '7.0.0',
@@ -64,17 +64,19 @@ const sortRo = command(
     syntax:
       'key [BY pattern@1] [LIMIT offset_count(offset count)] [GET pattern@1 ...GET] [order(ASC|DESC)] [sorting=ALPHA]',
   },
-  (ctx, argv) => run(ctx, argv, false),
+  (ctx, argv) => runSort(ctx, argv, false),
 );
 
 export const sortCommands: readonly Command[] = [sort, sortRo];
 
-function run(ctx: Context, argv: Argv, mayStore: boolean): Reply {
+function runSort(ctx: Context, argv: Argv, mayStore: boolean): Reply {
   const checkPattern = (option: string): void => checkAccess(ctx, argv, option);
   const options = readSortOptions(argv, { mayStore, checkPattern });
   const elements = sortAndLimit(ctx, sortableAt(ctx, arg(argv, 1)), options);
-  const lookups = options.get.map((pattern) => lookupBy(ctx, pattern));
-  workMeter.need(elements.length * (lookups.length * BYTES.object + BYTES.slot));
+  const lookups = options.get.map((pattern) => createPatternLookup(ctx, pattern));
+  allocationMeter.reserveOrThrow(
+    elements.length * (lookups.length * ESTIMATED_BYTES.object + ESTIMATED_BYTES.slot),
+  );
   const found =
     lookups.length === 0
       ? elements
@@ -117,7 +119,7 @@ function sortAndLimit(
 ): readonly ByteString[] {
   if (value === undefined) return [];
   const count = value instanceof ListValue ? value.length : value.size;
-  workMeter.need(count * 2 * BYTES.pushed);
+  allocationMeter.reserveOrThrow(count * 2 * ESTIMATED_BYTES.pushed);
   const { by, alpha, descending } = options;
   // A BY pattern without an asterisk turns sorting off.
   const isUnsorted = by !== undefined && !by.includes('*');
@@ -125,8 +127,8 @@ function sortAndLimit(
     return applyLimit(inNativeOrder(value, descending), options);
   // Even if BY turns sorting off, a set is sorted alphabetically when the result is stored or used by a script, because
   // the result must be deterministic.
-  const weightOf = lookupBy(ctx, by === undefined || isUnsorted ? ('#' as ByteString) : by);
-  workMeter.need(count * (BYTES.object + 3 * BYTES.pushed));
+  const weightOf = createPatternLookup(ctx, by === undefined || isUnsorted ? ('#' as ByteString) : by);
+  allocationMeter.reserveOrThrow(count * (ESTIMATED_BYTES.object + 3 * ESTIMATED_BYTES.pushed));
   const sortAll = alpha || isUnsorted ? sortAlphabetically : sortByNumber;
   return applyLimit(
     sortAll(elementsOf(value), { weightOf, sign: descending ? -1 : 1, compat: ctx.compat }),

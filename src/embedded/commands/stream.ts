@@ -1,5 +1,5 @@
 /** The stream commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as idempotency from './stream/idempotency.ts';
 import * as range from './stream/range.ts';
 import * as remove from './stream/remove.ts';
@@ -7,4 +7,11 @@ import * as add from './stream/xadd.ts';
 import * as read from './stream/xread.ts';
 import * as trim from './stream/xtrim.ts';
 
-export const streamCommands: readonly Command[] = commandsIn(add, range, read, remove, trim, idempotency);
+export const streamCommands: readonly Command[] = collectCommands(
+  add,
+  range,
+  read,
+  remove,
+  trim,
+  idempotency,
+);

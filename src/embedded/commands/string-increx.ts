@@ -1,5 +1,5 @@
 /** INCREX. It is a family of its own, so that the common string commands load without it. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as increx from './string/increx.ts';
 
-export const stringIncrexCommands: readonly Command[] = commandsIn(increx);
+export const stringIncrexCommands: readonly Command[] = collectCommands(increx);

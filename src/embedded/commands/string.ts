@@ -1,5 +1,5 @@
 /** The string commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as counter from './string/counter.ts';
 import * as deletion from './string/delete.ts';
 import * as lcs from './string/lcs.ts';
@@ -8,4 +8,12 @@ import * as read from './string/read.ts';
 import * as set from './string/set.ts';
 import * as write from './string/write.ts';
 
-export const stringCommands: readonly Command[] = commandsIn(counter, lcs, mset, read, set, deletion, write);
+export const stringCommands: readonly Command[] = collectCommands(
+  counter,
+  lcs,
+  mset,
+  read,
+  set,
+  deletion,
+  write,
+);

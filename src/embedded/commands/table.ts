@@ -37,7 +37,7 @@ import { zsetCommands } from './zset.ts';
 import { zsetCombinationCommands } from './zset-combination.ts';
 
 /** The loader of each command family. To register a new family, add a line here. */
-const FAMILIES = [
+const FAMILY_LOADERS = [
   () => stringCommands,
   () => stringIncrexCommands,
   () => bitmapCommands,
@@ -81,10 +81,10 @@ const PREBUILT_CONTENTS: readonly FamilyContents[] =
   typeof __COMMAND_FAMILIES__ === 'undefined' ? familyContents() : JSON.parse(__COMMAND_FAMILIES__);
 
 export const commandTable = new CommandTable(
-  FAMILIES.map((load, i) => ({ ...(PREBUILT_CONTENTS[i] as FamilyContents), load })),
+  FAMILY_LOADERS.map((load, i) => ({ ...(PREBUILT_CONTENTS[i] as FamilyContents), load })),
 );
 
 /** Lists the contents of each family. The build stores the result in `__COMMAND_FAMILIES__`. */
 export function familyContents(): readonly FamilyContents[] {
-  return FAMILIES.map((load) => contentsOf(load()));
+  return FAMILY_LOADERS.map((load) => contentsOf(load()));
 }

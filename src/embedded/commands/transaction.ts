@@ -5,11 +5,11 @@
 import { EXEC_ABORT, wrongArity } from '../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, NULL_ARRAY, OK, type Reply } from '../../base/reply.ts';
 import { checkAcl } from '../core/client/denial.ts';
-import { GUARD, type QueuedCommand, type Session } from '../core/client/session.ts';
+import { GUARD_FLAGS, type QueuedCommand, type Session } from '../core/client/session.ts';
 import type { Command, CommandSpec } from '../core/command/command.ts';
 import { keyRange } from '../core/command/key-spec.ts';
 import { Block, type Outcome, UnfinishedCommand } from '../core/command/outcome.ts';
-import { ReplyRoom } from '../core/memory/reply-room.ts';
+import { ReplyHeapGuard } from '../core/memory/reply-room.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 
@@ -17,19 +17,19 @@ const NESTED_MULTI = new ErrorReply('ERR MULTI calls can not be nested');
 const EXEC_WITHOUT_MULTI = new ErrorReply('ERR EXEC without MULTI');
 const DISCARD_WITHOUT_MULTI = new ErrorReply('ERR DISCARD without MULTI');
 const WATCH_INSIDE_MULTI = new ErrorReply('ERR WATCH inside MULTI is not allowed');
-const noLongerAllowed = (reason: string): ErrorReply =>
+const aclChangedError = (reason: string): ErrorReply =>
   new ErrorReply(
     `NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. This command is no longer allowed for the following reason: ${reason}`,
   );
-const NO_LONGER_ALLOWED = {
-  command: noLongerAllowed('no permission to execute the command or subcommand'),
-  key: noLongerAllowed('no permission to touch the specified keys'),
-  channel: noLongerAllowed('no permission to access one of the channels used as arguments'),
-  auth: noLongerAllowed('no permission'),
-  database: noLongerAllowed('no permission'),
+const ACL_CHANGED_ERRORS = {
+  command: aclChangedError('no permission to execute the command or subcommand'),
+  key: aclChangedError('no permission to touch the specified keys'),
+  channel: aclChangedError('no permission to access one of the channels used as arguments'),
+  auth: aclChangedError('no permission'),
+  database: aclChangedError('no permission'),
 };
 
-const row = {
+const baseSpec = {
   group: 'transactions',
   flags: 'noscript loading stale fast allow_busy',
   acl: 'fast transaction',
@@ -37,7 +37,7 @@ const row = {
 
 const multi = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'multi',
     summary: 'Starts a transaction. The commands that follow are queued until EXEC.',
     since: '1.2.0',
@@ -55,7 +55,7 @@ const multi = command(
 
 const exec: Command = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'exec',
     summary: 'Runs the queued commands atomically.',
     since: '1.2.0',
@@ -86,7 +86,7 @@ const exec: Command = command(
 
 const discard = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'discard',
     summary: 'Discards the queued commands and ends the transaction.',
     since: '2.0.0',
@@ -103,7 +103,7 @@ const discard = command(
 
 const watch = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'watch',
     summary: 'Makes the next EXEC fail if one of these keys changes first.',
     since: '2.2.0',
@@ -124,7 +124,7 @@ const watch = command(
 
 const unwatch = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'unwatch',
     summary: 'Stops watching all keys.',
     since: '2.2.0',
@@ -157,7 +157,7 @@ function hasExpiredWatchedKey(session: Session): boolean {
  * because it runs for a long time.
  */
 function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[]): Outcome {
-  const room = new ReplyRoom();
+  const room = new ReplyHeapGuard();
   while (replies.length < queue.length) {
     // A SCRIPT DEBUG session closes the connection when it ends, so the replies to commands queued after a debugged
     // script are not sent.
@@ -181,9 +181,9 @@ function runQueued(ctx: Context, { command: queued, argv }: QueuedCommand): Outc
   if (server.limits.eviction !== undefined) server.memory.stored = argv;
   ctx.resp = session.resp;
   ctx.db = session.db;
-  if ((session.guard & GUARD.acl) !== 0) {
+  if ((session.guard & GUARD_FLAGS.acl) !== 0) {
     const reason = checkAcl(server, session, queued, { argv, context: 'multi' });
-    if (reason !== undefined) return NO_LONGER_ALLOWED[reason];
+    if (reason !== undefined) return ACL_CHANGED_ERRORS[reason];
   }
   if (queued.handler === undefined) return wrongArity(queued.fullName);
   const run = () => server.executor.invoke(queued, argv);

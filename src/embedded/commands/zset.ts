@@ -1,5 +1,5 @@
 /** The sorted set commands. */
-import { type Command, commandsIn } from '../core/command/command.ts';
+import { type Command, collectCommands } from '../core/command/command.ts';
 import * as add from './zset/add.ts';
 import * as count from './zset/count.ts';
 import * as member from './zset/member.ts';
@@ -7,4 +7,4 @@ import * as pop from './zset/pop.ts';
 import * as random from './zset/random.ts';
 import * as range from './zset/range.ts';
 
-export const zsetCommands: readonly Command[] = commandsIn(add, count, member, pop, random, range);
+export const zsetCommands: readonly Command[] = collectCommands(add, count, member, pop, random, range);

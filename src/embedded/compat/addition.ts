@@ -3,9 +3,9 @@
  * versions that introduced the option. An engine supports all of these options, unless `compat` selects a server that
  * doesn't. Entirely new commands declare their versions in the command table instead.
  */
-import { NEVER, type Since } from './release.ts';
+import { NEVER, type SinceVersions } from './release.ts';
 
-export const ADDITIONS = {
+export const ADDED_OPTIONS = {
   /** GEOSEARCH accepts BYPOLYGON. */
   searchesPolygons: [NEVER, '9.0'],
   /** BITCOUNT accepts `start` without `end`. */
@@ -52,17 +52,17 @@ export const ADDITIONS = {
   hasJsonFpha: ['8.8', NEVER],
   /** Scripts can call cjson.decode_array_with_array_mt. */
   marksJsonArrays: ['8.4', NEVER],
-} as const satisfies Readonly<Record<string, Since>>;
+} as const satisfies Readonly<Record<string, SinceVersions>>;
 
 /** One flag for each command option in ADDITIONS, which is true if the engine supports that option. */
-export type Additions = Readonly<Record<keyof typeof ADDITIONS, boolean>>;
+export type AddedOptions = Readonly<Record<keyof typeof ADDED_OPTIONS, boolean>>;
 
 /**
  * Builds the flags that say which command options in ADDITIONS are supported. For each option, `has` receives the Redis
  * and Valkey versions that introduced it, and returns the flag.
  */
-export function additionsIf(has: (since: Since) => boolean): Additions {
+export function buildAddedOptionFlags(has: (since: SinceVersions) => boolean): AddedOptions {
   return Object.fromEntries(
-    Object.entries(ADDITIONS).map(([name, since]) => [name, has(since)]),
-  ) as Additions;
+    Object.entries(ADDED_OPTIONS).map(([name, since]) => [name, has(since)]),
+  ) as AddedOptions;
 }

@@ -6,12 +6,12 @@ import type { Differences } from './difference.ts';
 /** Returns the built-in modules in the format of MODULE LIST. */
 export function builtInModules({ hasVectorSets, hasLuaModule }: Differences): readonly Reply[] {
   return [
-    ...(hasVectorSets ? [moduleOf('vectorset', '')] : []),
-    ...(hasLuaModule ? [moduleOf('lua', 'lua')] : []),
+    ...(hasVectorSets ? [moduleReply('vectorset', '')] : []),
+    ...(hasLuaModule ? [moduleReply('lua', 'lua')] : []),
   ];
 }
 
-function moduleOf(name: string, path: string): MapReply {
+function moduleReply(name: string, path: string): MapReply {
   const fields = [
     [bytes('name'), bytes(name)],
     [bytes('ver'), 1],

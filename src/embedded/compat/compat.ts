@@ -3,9 +3,9 @@
  * individually.
  */
 import { type ServerVersion, serverVersion } from '../../base/version.ts';
-import { type Additions, additionsIf } from './addition.ts';
+import { type AddedOptions, buildAddedOptionFlags } from './addition.ts';
 import { type Differences, differencesOf } from './difference.ts';
-import { isSince, type Release, releaseOf } from './release.ts';
+import { isReleaseInRange, type Release, releaseOf } from './release.ts';
 
 /**
  * Individual behaviours that you can override with the `compat` option. Everything else behaves like the default
@@ -40,7 +40,7 @@ export interface Compat {
 export type CompatServer = 'redis-7.0' | 'redis-8.0' | 'redis-8.8' | 'valkey-8.1' | 'valkey-9.1';
 
 /** Everything that depends on which server the engine imitates. */
-export interface Behaviour extends Compat, Differences, Additions, ServerVersion {
+export interface ServerBehaviour extends Compat, Differences, AddedOptions, ServerVersion {
   readonly server: CompatServer;
   /** The release whose commands are available. If undefined, the commands of all releases are available. */
   readonly release: Release | undefined;
@@ -66,12 +66,12 @@ export const COMPAT_SERVERS = Object.keys(VERSIONS) as readonly CompatServer[];
 const NO_DIFFERENCES = {} as Differences;
 
 /** Returns the behaviour of the given server. */
-export function behaviourOf(server: CompatServer): Behaviour {
+export function behaviourOf(server: CompatServer): ServerBehaviour {
   const version = serverVersion(server.startsWith('valkey') ? 'valkey' : 'redis', VERSIONS[server]);
   const release = releaseOf(version);
   return {
     ...(server === 'redis-7.0' ? NO_DIFFERENCES : differencesOf(release)),
-    ...additionsIf((since) => isSince(release, since)),
+    ...buildAddedOptionFlags((since) => isReleaseInRange(release, since)),
     ...version,
     keptEvalScripts: server === 'redis-7.0' ? Number.POSITIVE_INFINITY : MAX_CACHED_EVAL_SCRIPTS,
     server,
@@ -80,8 +80,8 @@ export function behaviourOf(server: CompatServer): Behaviour {
 }
 
 /** The default behaviour: Redis 7.0, plus all the commands and options that newer versions added. */
-export const REDIS_7_0: Behaviour = {
+export const REDIS_7_0: ServerBehaviour = {
   ...behaviourOf('redis-7.0'),
-  ...additionsIf(() => true),
+  ...buildAddedOptionFlags(() => true),
   release: undefined,
 };

@@ -3,7 +3,7 @@
  * introduced the behaviour. Valkey was forked from Redis 7.2, so its version numbers start at 7.2. The rows are grouped
  * by who can observe the difference; unobservable differences aren't imitated.
  */
-import { isSince, NEVER, type Release, type Since } from './release.ts';
+import { isReleaseInRange, NEVER, type Release, type SinceVersions } from './release.ts';
 
 export const DIFFERENCES = {
   // The following differences affect scripts: which globals are available, and what calls return.
@@ -247,12 +247,15 @@ export const DIFFERENCES = {
   digestsShortScores: ['7.2', '7.2'],
   /** DEBUG DIGEST includes whether each hash field has a TTL. */
   digestsFieldExpiry: ['7.4', NEVER],
-} as const satisfies Readonly<Record<string, Since>>;
+} as const satisfies Readonly<Record<string, SinceVersions>>;
 
 /** The differences that apply to an engine. */
 export type Differences = Readonly<Record<keyof typeof DIFFERENCES, boolean>>;
 
 export function differencesOf(release: Release): Differences {
-  const entries = Object.entries(DIFFERENCES).map(([name, since]) => [name, isSince(release, since)]);
+  const entries = Object.entries(DIFFERENCES).map(([name, since]) => [
+    name,
+    isReleaseInRange(release, since),
+  ]);
   return Object.fromEntries(entries) as Differences;
 }

@@ -9,7 +9,7 @@ export interface Release {
 }
 
 /** The versions that introduced a command or an option. If neither is set, it has always existed. */
-export interface Origin {
+export interface IntroducedIn {
   /**
    * The Redis version that introduced the feature. Redis lacks the feature if this is empty, or if only `valkeySince`
    * is set.
@@ -23,7 +23,7 @@ export interface Origin {
  * The Redis and Valkey versions that introduced a behaviour, such as `8.1`, or NEVER if that server doesn't have it.
  * A behaviour that was later removed has a range: `8.0..<8.4` applies from 8.0 up to, but not including, 8.4.
  */
-export type Since = readonly [redis: string, valkey: string];
+export type SinceVersions = readonly [redis: string, valkey: string];
 
 export const NEVER = '';
 
@@ -36,15 +36,15 @@ export function releaseOf({ product, version }: Pick<ServerVersion, 'product' | 
 }
 
 /** Whether a release is at least the given version of its product, and below the end of the range if there is one. */
-export function isSince({ product, version }: Release, [redis, valkey]: Since): boolean {
+export function isReleaseInRange({ product, version }: Release, [redis, valkey]: SinceVersions): boolean {
   const [since = NEVER, until] = (product === 'valkey' ? valkey : redis).split('..<');
   if (until !== undefined && isAtMost(readVersion(until), version)) return false;
   return since !== NEVER && isAtMost(readVersion(since), version);
 }
 
 /** Whether a release includes a command or option with the given origin. */
-export function includesFeature(release: Release, { since, valkeySince }: Origin): boolean {
-  if (valkeySince !== undefined) return isSince(release, [since ?? NEVER, valkeySince]);
+export function includesFeature(release: Release, { since, valkeySince }: IntroducedIn): boolean {
+  if (valkeySince !== undefined) return isReleaseInRange(release, [since ?? NEVER, valkeySince]);
   const { product, version } = release;
   return since === undefined || isAtMost(readVersion(since), product === 'valkey' ? FORK_VERSION : version);
 }

@@ -5,7 +5,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { unknownCommand, unknownSubcommand } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
-import type { Behaviour } from './compat.ts';
+import type { ServerBehaviour } from './compat.ts';
 import { includesFeature } from './release.ts';
 
 export interface UnsupportedCommands {
@@ -69,20 +69,32 @@ export function findUnsupportedForm(command: string, arg: string): UnsupportedCo
  * Builds the error for a command that the engine doesn't have. It always begins as in Redis, because clients look for
  * those words. If the emulated server would have the command, it goes on to say that tidelock doesn't support it.
  */
-export function unknownCommandIn(compat: Behaviour, argv: readonly ByteString[]): ErrorReply {
+export function unknownCommandError(compat: ServerBehaviour, argv: readonly ByteString[]): ErrorReply {
   const [name = '' as ByteString, ...args] = argv;
   const { text } = unknownCommand(name, args);
   const start =
     args.length === 0 && compat.omitsMissingArguments ? text.slice(0, text.lastIndexOf(', with')) : text;
-  return withNote(start, findUnsupported(name), compat);
+  return withUnsupportedNote(start, findUnsupported(name), compat);
 }
 
-/** Like `unknownCommandIn`, for a subcommand of a container such as CLUSTER. */
-export function unknownSubcommandIn(compat: Behaviour, container: string, given: ByteString): ErrorReply {
-  return withNote(unknownSubcommand(container, given).text, findUnsupportedForm(container, given), compat);
+/** Like `unknownCommandError`, for a subcommand of a container such as CLUSTER. */
+export function unknownSubcommandError(
+  compat: ServerBehaviour,
+  container: string,
+  given: ByteString,
+): ErrorReply {
+  return withUnsupportedNote(
+    unknownSubcommand(container, given).text,
+    findUnsupportedForm(container, given),
+    compat,
+  );
 }
 
-function withNote(start: string, missing: UnsupportedCommands | undefined, compat: Behaviour): ErrorReply {
+function withUnsupportedNote(
+  start: string,
+  missing: UnsupportedCommands | undefined,
+  compat: ServerBehaviour,
+): ErrorReply {
   if (missing === undefined || (compat.release !== undefined && !includesFeature(compat.release, missing)))
     return new ErrorReply(start);
   return new ErrorReply(

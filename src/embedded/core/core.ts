@@ -2,7 +2,7 @@
 
 import type { CompileCache } from '../../base/script-call.ts';
 import type { World } from '../../base/world.ts';
-import { type Behaviour, REDIS_7_0 } from '../compat/compat.ts';
+import { REDIS_7_0, type ServerBehaviour } from '../compat/compat.ts';
 import { Memory } from '../keyspace/usage/memory.ts';
 import { Users } from './acl/users.ts';
 import { Clients } from './client/clients.ts';
@@ -17,15 +17,15 @@ import { FieldExpiry } from './key/field-expiry.ts';
 import { Keyspace } from './key/keyspace.ts';
 import { WatchTable } from './key/watch.ts';
 import { MemoryLimits } from './memory/memory-limits.ts';
-import { Identity } from './observe/identity.ts';
+import { ServerIdentity } from './observe/identity.ts';
 import { Observer } from './observe/observer.ts';
 import { Stats } from './observe/stats.ts';
 import { Config } from './parameter/config.ts';
 import { Log } from './parameter/log.ts';
 import { AofSync } from './port/aof-sync.ts';
-import type { Listening } from './port/listening.ts';
-import type { Membership } from './port/membership.ts';
-import { OnDemand } from './port/on-demand.ts';
+import type { PortRebinders } from './port/listening.ts';
+import type { ClusterMembership } from './port/membership.ts';
+import { Lazy } from './port/on-demand.ts';
 import type { Persistence } from './port/persistence.ts';
 import type { RemoteCall } from './port/remote-call.ts';
 import type { InProcessReplication } from './port/replication.ts';
@@ -38,9 +38,9 @@ import { Executor, type ExecutorHost } from './run/executor.ts';
 export class Core implements ExecutorHost {
   readonly world: World;
   readonly config: Config;
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   readonly log: Log;
-  readonly identity: Identity;
+  readonly identity: ServerIdentity;
   /** The command table, which engines share unless one uses `rename-command`. */
   commands: CommandTable;
   readonly executor: Executor;
@@ -63,17 +63,17 @@ export class Core implements ExecutorHost {
   readonly observer: Observer;
   readonly effects = new EffectStream();
 
-  readonly scripts = new OnDemand<ScriptRunner>();
+  readonly scripts = new Lazy<ScriptRunner>();
   /** Set for the servers of tests, which see the same scripts in every file. */
   compileCache: CompileCache | undefined;
-  readonly replication = new OnDemand<InProcessReplication<Core>>();
-  readonly persistence = new OnDemand<Persistence>();
+  readonly replication = new Lazy<InProcessReplication<Core>>();
+  readonly persistence = new Lazy<Persistence>();
   readonly logSync = new AofSync();
   serializer: Serializer | undefined;
   files: ServerFiles | undefined;
   callRemote: RemoteCall | undefined;
-  readonly listening: Listening = {};
-  cluster: Membership | undefined;
+  readonly listening: PortRebinders = {};
+  cluster: ClusterMembership | undefined;
   isSentinel = false;
   allowsNoscriptCommands = false;
   onShutDown: () => void = () => this.close();
@@ -84,7 +84,7 @@ export class Core implements ExecutorHost {
     world: World,
     commands: CommandTable,
     config: Config = new Config(),
-    compat: Behaviour = REDIS_7_0,
+    compat: ServerBehaviour = REDIS_7_0,
   ) {
     this.world = world;
     this.config = config;
@@ -95,7 +95,7 @@ export class Core implements ExecutorHost {
     this.users = new Users({ commands, config, compat });
     this.users.requirePassword(config.requirepass);
     this.keyspace = new Keyspace(this);
-    this.identity = new Identity(world);
+    this.identity = new ServerIdentity(world);
     this.executor = new Executor(this);
     this.observer = new Observer(this);
     this.observer.refresh();

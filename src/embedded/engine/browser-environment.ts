@@ -10,33 +10,33 @@ import type { ScriptCounter } from '../scripting/coverage/script-counter.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 import { luaScriptRunner } from './script/lua-script-runner.ts';
 
-function missing(what: string): () => never {
+function createUnavailableStub(what: string): () => never {
   return () => {
     throw new Error(`${what} are not available: the engine is running outside Node.js`);
   };
 }
 
 export const realDisk = undefined;
-export const openDirectory = missing('files');
-export const loadInto = missing('files');
-export const listen = missing('sockets');
-export const listenHttp = missing('sockets');
-export const socketless = missing('sockets');
-export const remoteCalls = (): (() => never) => refuseSockets;
+export const openDirectory = createUnavailableStub('files');
+export const loadInto = createUnavailableStub('files');
+export const listen = createUnavailableStub('sockets');
+export const listenHttp = createUnavailableStub('sockets');
+export const socketless = createUnavailableStub('sockets');
+export const remoteCalls = (): (() => never) => throwNoSockets;
 export const atExit = (): (() => void) => () => {};
 
 /** A stub without persistence. Commands that would read or write a file return an error. */
 export class Snapshots implements Persistence {
   readonly path = undefined;
   readonly lastSaveSeconds = 0;
-  readonly save = refused;
-  readonly saveInBackground = refused;
-  readonly rewriteAof = refused;
-  readonly toggleAof = refused;
-  readonly reload = refused;
-  readonly reloadAof = refused;
-  readonly transfer = refused;
-  readonly saveTo = missing('files');
+  readonly save = throwNoPersistence;
+  readonly saveInBackground = throwNoPersistence;
+  readonly rewriteAof = throwNoPersistence;
+  readonly toggleAof = throwNoPersistence;
+  readonly reload = throwNoPersistence;
+  readonly reloadAof = throwNoPersistence;
+  readonly transfer = throwNoPersistence;
+  readonly saveTo = createUnavailableStub('files');
   cancelSave(): undefined {}
   saveAtShutdown(): boolean {
     return true;
@@ -52,18 +52,18 @@ export class Snapshots implements Persistence {
   async close(): Promise<void> {}
 }
 
-function refused(): never {
+function throwNoPersistence(): never {
   throw new ErrorReply('ERR files are not available outside Node.js');
 }
 
-function refuseSockets(): never {
+function throwNoSockets(): never {
   throw new ErrorReply('ERR sockets are not available outside Node.js');
 }
 
 /** Replication needs sockets, so every command that would start it fails. */
 export class ReplicationNode {
   constructor() {
-    refuseSockets();
+    throwNoSockets();
   }
 }
 

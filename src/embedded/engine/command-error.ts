@@ -1,6 +1,6 @@
 /** Defines the error that in-process calls throw for an error reply. */
 import { type ByteString, toText } from '../../base/bytes.ts';
-import { recogniseCopies } from '../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../base/error.ts';
 
 /**
  * Thrown when a command replies with an error. The message is the same as redis-server's. In the array that `EXEC`
@@ -18,7 +18,7 @@ import { recogniseCopies } from '../../base/error.ts';
  */
 export class CommandError extends Error {
   static {
-    recogniseCopies(CommandError, 'CommandError');
+    enableCrossCopyInstanceof(CommandError, 'CommandError');
   }
   /** The first word of the message, such as `ERR`, `WRONGTYPE` or `NOSCRIPT`. */
   readonly code: string;

@@ -4,7 +4,7 @@
  */
 
 import { type ByteString, fromText, isAscii } from '../../base/bytes.ts';
-import type { FormerCore } from '../../base/deprecated-member.ts';
+import type { DeprecatedCoreMember } from '../../base/deprecated-member.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { retainPackageFiles } from '../../base/package-files.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -43,10 +43,10 @@ import {
 import { applyConfig, setParameters } from './option/config-option.ts';
 import {
   advanceClock,
-  behaviourFor,
   checkEngineOptions,
+  createWorld,
   type EngineOptions,
-  worldOf,
+  resolveCompatOption,
 } from './option/engine-option.ts';
 import { readListenOptions } from './option/listen-option.ts';
 import { checkOpenOptions, type StorageOptions } from './option/open-option.ts';
@@ -54,8 +54,8 @@ import { PendingCalls } from './pending-calls.ts';
 import { encodeArgument, type Plain, toPlainBuffer, toPlainText, type Word } from './plain-reply.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { readLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
-import { contentsOf, copyInto, type Snapshot, snapshotOf } from './snapshot.ts';
-import { RUN_TO_COMPLETION, synchronousSession } from './synchronous-session.ts';
+import { copyInto, coreOfSnapshot, type Snapshot, snapshotOf } from './snapshot.ts';
+import { createSynchronousSession, RUN_TO_COMPLETION } from './synchronous-session.ts';
 
 /** Options for {@link Engine.open}: all options of an engine, plus where and how to persist its data. */
 export interface OpenOptions extends EngineOptions, LoadOptions, StorageOptions {
@@ -110,13 +110,13 @@ export class Engine {
   /** The engine's clock. With `clock: 'manual'`, you can move it forward. */
   readonly clock: Clock;
   readonly #core: Core;
-  readonly #digests = new Set<string>();
+  readonly #knownDigests = new Set<string>();
   readonly #session: Session;
   readonly #options: EngineOptions;
   readonly #servers = new Set<Server>();
-  readonly #pending: PendingCalls;
-  readonly #counter: ScriptCounter | undefined;
-  #lock: DirectoryLock | undefined;
+  readonly #pendingCalls: PendingCalls;
+  readonly #coverageCounter: ScriptCounter | undefined;
+  #directoryLock: DirectoryLock | undefined;
   /** Unregisters the handler that saves the data when the process exits. */
   #removeExitHandler = (): void => {};
   #closing: Promise<void> | undefined;
@@ -124,8 +124,8 @@ export class Engine {
   constructor(options: EngineOptions = {}) {
     checkEngineOptions(options);
     this.#options = options;
-    const world = worldOf(options);
-    const compat = behaviourFor(options);
+    const world = createWorld(options);
+    const compat = resolveCompatOption(options);
     const config = new Config();
     if (compat.server !== 'redis-7.0') Object.assign(config, defaultsOf(compat));
     config.databases = options.databases ?? config.databases;
@@ -133,8 +133,8 @@ export class Engine {
     const { release } = compat;
     const commands = release === undefined ? commandTable : commandTable.forRelease(release);
     this.#core = new Core(world, commands, config, compat);
-    this.#counter = options.coverage === true ? new ScriptCounter() : undefined;
-    this.#core.scripts.make = () => scriptRunner(this.#core, this.#counter, options);
+    this.#coverageCounter = options.coverage === true ? new ScriptCounter() : undefined;
+    this.#core.scripts.make = () => scriptRunner(this.#core, this.#coverageCounter, options);
     // The script runner is normally created lazily. Create it now, so that the constructor throws if the `like` option
     // names an unknown target.
     if (options.like) this.#core.scripts.get();
@@ -149,8 +149,8 @@ export class Engine {
       void this.halt();
     };
     this.clock = clockOf(world);
-    this.#session = synchronousSession(this.#core);
-    this.#pending = new PendingCalls(this.#core);
+    this.#session = createSynchronousSession(this.#core);
+    this.#pendingCalls = new PendingCalls(this.#core);
   }
 
   /**
@@ -210,7 +210,7 @@ export class Engine {
     try {
       const directory = await openDirectory(dir);
       retainPackageFiles();
-      engine.#lock = directory.lock;
+      engine.#directoryLock = directory.lock;
       setParameters(core, { save, dbfilename, dir: directory.path });
       const snapshots = new Snapshots(core, {
         directory: directory.path,
@@ -350,7 +350,7 @@ export class Engine {
   async evalAsync(script: string | Uint8Array, ...tail: EvalArguments): Promise<Plain<string>> {
     const argv = buildEvalArgv('EVAL', script, tail).map(encodeArgument);
     const limits = readScriptOptions(optionsOf(tail) ?? {});
-    return toPlainText(await this.#pending.run(argv, { limits, signal: limits.signal }));
+    return toPlainText(await this.#pendingCalls.run(argv, { limits, signal: limits.signal }));
   }
 
   /**
@@ -398,9 +398,9 @@ export class Engine {
    * @throws TypeError unless the engine was created with `coverage: true`.
    */
   get coverage(): readonly ScriptCoverage[] {
-    if (this.#counter === undefined)
+    if (this.#coverageCounter === undefined)
       throw new TypeError('coverage is not being recorded: create the engine with { coverage: true }');
-    return this.#counter.scripts;
+    return this.#coverageCounter.scripts;
   }
 
   /**
@@ -438,7 +438,7 @@ export class Engine {
    * ```
    */
   fork(...none: readonly never[]): Engine {
-    checkOptions(none[0], [], { what: 'engine.fork' });
+    checkOptions(none[0], [], { ownerName: 'engine.fork' });
     this.#assertNotBusy();
     const copy = new Engine({
       ...this.#options,
@@ -460,7 +460,7 @@ export class Engine {
    * ```
    */
   snapshot(...none: readonly never[]): Snapshot {
-    checkOptions(none[0], [], { what: 'engine.snapshot' });
+    checkOptions(none[0], [], { ownerName: 'engine.snapshot' });
     this.#assertNotBusy();
     return snapshotOf(this.#core);
   }
@@ -478,7 +478,7 @@ export class Engine {
    * ```
    */
   restore(snapshot: Snapshot): void {
-    const contents = contentsOf(snapshot);
+    const contents = coreOfSnapshot(snapshot);
     this.#assertNotBusy();
     copyInto(this.#core, contents);
     this.#core.persistence.used?.dataReplaced();
@@ -548,11 +548,11 @@ export class Engine {
     } finally {
       // Even if the data couldn't be saved, the engine must not keep the process alive.
       this.#core.close();
-      this.#pending.close();
+      this.#pendingCalls.close();
     }
     this.#removeExitHandler();
-    await this.#lock?.release();
-    this.#lock = undefined;
+    await this.#directoryLock?.release();
+    this.#directoryLock = undefined;
   }
 
   /** Throws if an async script is paused between two slices, when its writes are only partly applied. */
@@ -566,7 +566,7 @@ export class Engine {
    * the check takes as long as running a short script.
    */
   #isKnownDigest(sha1: string): boolean {
-    const digests = this.#digests;
+    const digests = this.#knownDigests;
     if (digests.has(sha1)) return true;
     if (typeof sha1 === 'string' && sha1.length === DIGEST_LENGTH && isAscii(sha1)) {
       if (digests.size === MAX_KNOWN_DIGESTS) digests.clear();
@@ -604,7 +604,7 @@ export class Engine {
   }
 }
 
-export interface Engine extends FormerCore {}
+export interface Engine extends DeprecatedCoreMember {}
 
 const DIGEST_LENGTH = 40;
 const MAX_KNOWN_DIGESTS = 1024;

@@ -11,10 +11,10 @@ const SURROGATE_BASE = 0xdc00;
 const UTF8_SEQUENCE =
   /[\x00-\x7f]+|[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|\xed[\x80-\x9f][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xf0[\x90-\xbf][\x80-\xbf]{2}|\xf4[\x80-\x8f][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|[\x80-\xff]/g;
 /** Matches an escaped byte: a lone surrogate that isn't half of a pair. */
-const ESCAPED = /([\udc80-\udcff])/u;
+const ESCAPED_BYTE_PATTERN = /([\udc80-\udcff])/u;
 
 /** Decodes a field name, escaping any bytes that aren't valid UTF-8. */
-export function nameOf(name: ByteString): string {
+export function decodeFieldName(name: ByteString): string {
   return name.replace(UTF8_SEQUENCE, (part) =>
     part.length === 1 && part > '\x7f'
       ? String.fromCharCode(SURROGATE_BASE + part.charCodeAt(0))
@@ -22,10 +22,10 @@ export function nameOf(name: ByteString): string {
   );
 }
 
-/** Encodes a string as UTF-8, restoring any bytes that `nameOf` escaped. */
+/** Encodes a string as UTF-8, restoring any bytes that `decodeFieldName` escaped. */
 export function encodeFieldName(text: string): ByteString {
-  if (!ESCAPED.test(text)) return fromText(text);
-  const parts = text.split(ESCAPED);
+  if (!ESCAPED_BYTE_PATTERN.test(text)) return fromText(text);
+  const parts = text.split(ESCAPED_BYTE_PATTERN);
   return bytes(
     parts
       .map((part, i) =>

@@ -1,5 +1,5 @@
 /** Lets an engine answer the requests that are already on their way before it closes, as redis-server does after SIGTERM. */
-import { nextTurn } from '../../base/event-loop.ts';
+import { realSetImmediate } from '../../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 
 /**
@@ -17,7 +17,7 @@ const MAX_TURNS = 32;
 export async function answerInFlightRequests({ stats }: Core): Promise<void> {
   for (let turn = 0, quiet = 0; turn < MAX_TURNS && quiet < QUIET_TURNS; turn++) {
     const { inputBytes } = stats;
-    await new Promise((resolve) => nextTurn(resolve));
+    await new Promise((resolve) => realSetImmediate(resolve));
     quiet = stats.inputBytes === inputBytes ? quiet + 1 : 0;
   }
 }

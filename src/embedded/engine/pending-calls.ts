@@ -7,7 +7,7 @@ import type { Core } from '../core/core.ts';
 import type { Database } from '../keyspace/database.ts';
 import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
-const STOPPED = 'Script stopped by its caller...';
+const STOPPED_MESSAGE = 'Script stopped by its caller...';
 
 /** A call's limits and abort signal. */
 export interface CallOptions {
@@ -50,13 +50,13 @@ class PendingCall {
   isAborted = false;
   readonly #core: Core;
   readonly #session: Session;
-  readonly #answer: Promise<Reply>;
+  readonly #replyPromise: Promise<Reply>;
   #resolve: (reply: Reply) => void = () => {};
   fail: (error: Error) => void = () => {};
 
   constructor(core: Core, limits: ScriptLimits) {
     this.#core = core;
-    this.#answer = new Promise((resolve, reject) => {
+    this.#replyPromise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.fail = reject;
     });
@@ -76,22 +76,22 @@ class PendingCall {
     const { commands, executor } = this.#core;
     const reply = executor.execute(this.#session, commands.find(argv[0] as ByteString), argv);
     if (reply !== undefined) this.#settle(reply);
-    return this.#answer;
+    return this.#replyPromise;
   }
 
   #settle(reply: Reply): void {
     const problem = this.#core.logSync.beforeReplies?.();
-    if (this.isAborted && reply instanceof ErrorReply) this.fail(new Error(STOPPED));
+    if (this.isAborted && reply instanceof ErrorReply) this.fail(new Error(STOPPED_MESSAGE));
     else this.#resolve(problem ?? reply);
   }
 
   /** Aborts the call. If it hasn't started yet, it is dequeued; otherwise its script is stopped. */
   abort(): void {
     this.isAborted = true;
-    if (this.#session.isSuspended) this.#core.executor.slices.stopFor(this.#session, STOPPED);
+    if (this.#session.isSuspended) this.#core.executor.slices.stopFor(this.#session, STOPPED_MESSAGE);
     else {
       this.#session.postponed = undefined;
-      this.fail(new Error(STOPPED));
+      this.fail(new Error(STOPPED_MESSAGE));
     }
   }
 }

@@ -5,11 +5,11 @@
 
 import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../../base/bytes.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/work-meter.ts';
 import { ErrorReply, isArrayReply, type MapReply, OK, type Reply } from '../../base/reply.ts';
 import { type Peer, SILENT_PEER } from '../core/client/session.ts';
 import { CommandError } from './command-error.ts';
-import { encodeFieldName, nameOf } from './field-name.ts';
+import { decodeFieldName, encodeFieldName } from './field-name.ts';
 
 /** One argument of a command. Strings are encoded as UTF-8, and numbers as decimal strings. */
 export type Word = string | number | bigint | Uint8Array;
@@ -58,26 +58,26 @@ export function toPlainText(reply: Reply): Plain<string> {
   // Thrown here rather than in a shared helper, because each extra stack frame makes the error more expensive to
   // create.
   if (reply instanceof ErrorReply) throw new CommandError(reply);
-  return convert(reply, toText);
+  return toPlainValue(reply, toText);
 }
 
 /** Like `toPlainText`, but returns Buffers for bulk strings. */
 export function toPlainBuffer(reply: Reply): Plain<Buffer> {
   if (reply instanceof ErrorReply) throw new CommandError(reply);
-  return convert(reply, toBuffer);
+  return toPlainValue(reply, toBuffer);
 }
 
 /** The heap size of a Buffer, without its contents. */
 const BUFFER_OVERHEAD_BYTES = 200;
 
 function reserveHeap(size: number): void {
-  if (!workMeter.fits(size)) throw new CommandError(REPLY_TOO_LARGE);
+  if (!allocationMeter.tryReserve(size)) throw new CommandError(REPLY_TOO_LARGE);
 }
 
-function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain<Text> {
+function toPlainValue<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain<Text> {
   if (typeof reply === 'string') return decode(reply);
   if (reply === null || typeof reply !== 'object') return reply;
-  if (isArrayReply(reply)) return convertAll(reply, decode);
+  if (isArrayReply(reply)) return toPlainValues(reply, decode);
   switch (reply.kind) {
     case 'status':
       return toText(reply.text);
@@ -89,7 +89,7 @@ function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain
       return toObject(reply, decode);
     case 'set':
     case 'push':
-      return convertAll(reply.items, decode);
+      return toPlainValues(reply.items, decode);
     case 'verbatim':
       return decode(reply.text);
     case 'big-number':
@@ -97,9 +97,9 @@ function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain
     case 'error':
       return new CommandError(reply);
     case 'sequence':
-      return convertAll(reply.replies, decode);
+      return toPlainValues(reply.replies, decode);
     case 'attributed':
-      return convert(reply.reply, decode);
+      return toPlainValue(reply.reply, decode);
   }
 }
 
@@ -107,18 +107,18 @@ function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain
  * Converts an array of replies. It uses a loop because `map` would need a new closure, and V8 takes 60 ns for the first
  * call of each closure.
  */
-function convertAll<Text>(
+function toPlainValues<Text>(
   replies: readonly Reply[],
   decode: (value: ByteString) => Text,
 ): readonly Plain<Text>[] {
-  reserveHeap(BYTES.tuple + replies.length * BYTES.slot);
+  reserveHeap(ESTIMATED_BYTES.tuple + replies.length * ESTIMATED_BYTES.slot);
   const plain = new Array<Plain<Text>>(replies.length);
   for (let i = 0; i < replies.length; i++) {
     const reply = replies[i] as Reply;
-    // Most elements are strings, so decode them here. Calling `convert` would be slower, because V8 doesn't inline
+    // Most elements are strings, so decode them here. Calling `toPlainValue` would be slower, because V8 doesn't inline
     // recursive calls.
-    reserveHeap(typeof reply === 'string' ? BUFFER_OVERHEAD_BYTES + reply.length : BYTES.slot);
-    plain[i] = typeof reply === 'string' ? decode(reply) : convert(reply, decode);
+    reserveHeap(typeof reply === 'string' ? BUFFER_OVERHEAD_BYTES + reply.length : ESTIMATED_BYTES.slot);
+    plain[i] = typeof reply === 'string' ? decode(reply) : toPlainValue(reply, decode);
   }
   return plain;
 }
@@ -127,11 +127,11 @@ function toObject<Text>(
   map: MapReply,
   decode: (value: ByteString) => Text,
 ): { readonly [key: string]: Plain<Text> } {
-  reserveHeap(map.flat.length * BYTES.object);
+  reserveHeap(map.flat.length * ESTIMATED_BYTES.object);
   const object: { [key: string]: Plain<Text> } = {};
   for (let i = 0; i + 1 < map.flat.length; i += 2) {
-    const name = toName(map.flat[i] as Reply);
-    const value = convert(map.flat[i + 1] as Reply, decode);
+    const name = toFieldName(map.flat[i] as Reply);
+    const value = toPlainValue(map.flat[i + 1] as Reply, decode);
     reserveHeap(typeof value === 'string' ? value.length : BUFFER_OVERHEAD_BYTES);
     if (name === '__proto__') defineField(object, name, value);
     else object[name] = value;
@@ -140,14 +140,14 @@ function toObject<Text>(
 }
 
 /**
- * Decodes a field name. It is a separate function because passing `convert` a third kind of `decode` callback would
+ * Decodes a field name. It is a separate function because passing `toPlainValue` a third kind of `decode` callback would
  * make V8 treat that call as polymorphic, and slow down the conversion of all replies by a third.
  */
-function toName(name: Reply): string {
-  if (typeof name !== 'string') return String(convert(name, toText));
+function toFieldName(name: Reply): string {
+  if (typeof name !== 'string') return String(toPlainValue(name, toText));
   if (isAscii(name)) return name;
   const text = toText(name);
-  return text.includes('\ufffd') ? nameOf(name) : text;
+  return text.includes('\ufffd') ? decodeFieldName(name) : text;
 }
 
 /** Defines a property directly, because assigning to `__proto__` would change the prototype. */

@@ -8,26 +8,26 @@ export interface ScriptOptions extends ScriptLimits {
   readonly signal?: AbortSignal;
 }
 
-const LIMITS = ['timeoutMs', 'maxSteps', 'maxMemoryBytes'] as const;
-const OPTIONS = [...LIMITS, 'signal'] as const;
+const LIMIT_NAMES = ['timeoutMs', 'maxSteps', 'maxMemoryBytes'] as const;
+const OPTION_NAMES = [...LIMIT_NAMES, 'signal'] as const;
 const ALIASES = { timeLimit: 'timeoutMs', steps: 'maxSteps', memory: 'maxMemoryBytes' };
 
 /** Checks the limits of `eval` and `evalsha`. @throws TypeError for an unknown name, RangeError for an invalid value */
 export function readLimits(limits: ScriptLimits): ScriptLimits {
   const aliases = { ...ALIASES, signal: 'only evalAsync can be interrupted' };
-  checkOptions(limits, LIMITS, { what: 'a script', aliases });
+  checkOptions(limits, LIMIT_NAMES, { ownerName: 'a script', aliases });
   return checkLimits(limits);
 }
 
 /** Checks the options of `evalAsync`. @throws TypeError for an unknown name, RangeError for an invalid value */
 export function readScriptOptions(options: ScriptOptions): ScriptOptions {
-  checkOptions(options, OPTIONS, { what: 'a script', aliases: ALIASES });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'a script', aliases: ALIASES });
   checkLimits(options);
   return options;
 }
 
 function checkLimits(limits: ScriptLimits): ScriptLimits {
-  for (const name of LIMITS) {
+  for (const name of LIMIT_NAMES) {
     const value = limits[name];
     if (value !== undefined && !(typeof value === 'number' && value > 0))
       throw new RangeError(`${name} must be a positive number, got ${String(value)}`);

@@ -1,5 +1,5 @@
 /**
- * Defines `Host`, which creates the servers of a ReplicaSet or a Cluster. By default they are engines that listen on
+ * Defines `ServerHost`, which creates the servers of a ReplicaSet or a Cluster. By default they are engines that listen on
  * TCP. The lock-safety lab supplies its own host, which reuses engines and simulates the network.
  */
 import type { Core } from '../core/core.ts';
@@ -14,7 +14,7 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-export interface Host {
+export interface ServerHost {
   /** Creates an empty engine. */
   newEngine(options: Pick<EngineOptions, 'world' | 'password' | 'config' | 'compat'>): Engine;
   /** Makes an engine listen. Port 0 picks a free port. */
@@ -25,7 +25,7 @@ export interface Host {
   close(engine: Engine): Promise<void>;
 }
 
-export const TCP_HOST: Host = {
+export const TCP_HOST: ServerHost = {
   newEngine: (options) => new Engine(options),
   open: (engine, { host, port }) => engine.listen({ host, port }),
   openCore: (core, { host, port }) => listen(core, { host, port }),

@@ -31,7 +31,7 @@ export function snapshotOf(original: Core): Snapshot {
 }
 
 /** Returns the Core that holds a snapshot's data. @throws TypeError if the value isn't a snapshot */
-export function contentsOf(snapshot: Snapshot): Core {
+export function coreOfSnapshot(snapshot: Snapshot): Core {
   if (snapshot instanceof CoreSnapshot) return snapshot.core;
   if (snapshot?.kind !== 'snapshot') throw new TypeError('restore() needs a snapshot from engine.snapshot()');
   throw new TypeError(

@@ -8,7 +8,7 @@ import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 export const RUN_TO_COMPLETION = { maySuspend: false };
 
 /** Creates the session that `engine.call` uses. It is not registered as a client, so CLIENT LIST doesn't show it. */
-export function synchronousSession(core: Core): Session {
+export function createSynchronousSession(core: Core): Session {
   const session = new Session(
     0,
     SYNCHRONOUS_PEER,

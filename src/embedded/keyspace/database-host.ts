@@ -2,7 +2,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import type { ExpiryHeap } from '../../base/structs/expiry-heap.ts';
 import type { KeyTable } from '../../base/structs/key-table.ts';
-import type { AccessClock, KeyAccess } from './usage/key-access.ts';
+import type { AccessClock, KeyAccessStamps } from './usage/key-access.ts';
 import type { Value } from './value/value.ts';
 
 /**
@@ -12,7 +12,7 @@ import type { Value } from './value/value.ts';
  * - `replaceable`: hidden on a writable replica, but deleted first if a client writes to them.
  * - `kept`: treated as live, while replaying commands that originally ran before the keys expired.
  */
-export type ExpiredKeys = 'removed' | 'hidden' | 'replaceable' | 'kept';
+export type ExpiredKeyPolicy = 'removed' | 'hidden' | 'replaceable' | 'kept';
 
 export interface DatabaseHost<Database> extends AccessClock {
   /** Returns the Unix time in ms used to expire keys. It is frozen during each command, script or transaction. */
@@ -21,7 +21,7 @@ export interface DatabaseHost<Database> extends AccessClock {
    * How to treat expired keys. Computing this consults several parts of the engine, so the database only reads it when
    * it finds an expired key.
    */
-  readonly expiredKeys: ExpiredKeys;
+  readonly expiredKeys: ExpiredKeyPolicy;
   /** Called after an expired key was deleted. */
   keyExpired(db: Database, key: ByteString): void;
   /** Called when a key's expire time is set. */
@@ -57,9 +57,9 @@ export interface NewKeys {
 }
 
 /** The contents of a database, as parallel structures indexed by each key's slot number. */
-export interface Contents {
+export interface DatabaseContents {
   readonly table: KeyTable;
   readonly values: Value[];
   readonly expiry: ExpiryHeap;
-  readonly use: KeyAccess;
+  readonly use: KeyAccessStamps;
 }

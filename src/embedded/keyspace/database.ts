@@ -12,12 +12,12 @@ import { processMemoryBudget } from '../../base/memory/free-memory.ts';
 import { ExpiryHeap } from '../../base/structs/expiry-heap.ts';
 import type { PrefetchedSlots } from '../../base/structs/hash-table/prefetch.ts';
 import { KeyTable } from '../../base/structs/key-table.ts';
-import type { Contents, DatabaseHost, NewKeys } from './database-host.ts';
+import type { DatabaseContents, DatabaseHost, NewKeys } from './database-host.ts';
 import { type KeyVisitor, KeyWalk, type WalkedKey } from './key-walk.ts';
-import { KeyAccess } from './usage/key-access.ts';
+import { KeyAccessStamps } from './usage/key-access.ts';
 import { type DataSize, KeySizes } from './usage/key-sizes.ts';
 import type { Memory } from './usage/memory.ts';
-import { cloneValue, elementCount, isStream, sizeOf, typeOf, type Value } from './value/value.ts';
+import { cloneValue, elementCount, estimateFreedBytes, isStream, typeOf, type Value } from './value/value.ts';
 
 /** How many times RANDOMKEY retries when it picks an expired key that it isn't allowed to delete. */
 const MAX_RANDOM_KEY_ATTEMPTS = 100;
@@ -28,12 +28,12 @@ export class Database {
   #table: KeyTable;
   #values: Value[] = [];
   #expiry = new ExpiryHeap();
-  #access = new KeyAccess();
+  #access = new KeyAccessStamps();
   /** A one-entry cache of the last key lookup. Cleared whenever a slot moves. */
   #lastKey: ByteString | undefined;
   #lastSlot = -1;
   /** The snapshot walk in progress, if any. It must be notified before a key changes. */
-  #walk: KeyWalk | undefined;
+  #snapshotWalk: KeyWalk | undefined;
   /** The size of each key. Only tracked while `maxmemory` is set. */
   #sizes: KeySizes | undefined;
 
@@ -58,7 +58,7 @@ export class Database {
   }
 
   /** A read-only view of the LRU/LFU data, by slot. */
-  get use(): Pick<KeyAccess, 'markOf' | 'ageOf'> {
+  get use(): Pick<KeyAccessStamps, 'markOf' | 'ageOf'> {
     return this.#access;
   }
 
@@ -69,7 +69,7 @@ export class Database {
 
   /** Looks up a key for reading (lookupKeyRead in Redis). Counts a hit or miss, and updates the key's access time. */
   read(key: ByteString): Value | undefined {
-    const slot = this.#live(this.#table.find(key));
+    const slot = this.#slotUnlessExpired(this.#table.find(key));
     if (slot < 0) {
       this.#host.keyMissed(this, key);
       return undefined;
@@ -102,7 +102,7 @@ export class Database {
   write(key: ByteString): Value | undefined {
     const slot = this.#slotToWrite(key);
     if (slot < 0) return undefined;
-    if (this.#walk !== undefined) this.#walk.slots.before(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.before(slot);
     this.#access.touch(slot, this.#host);
     return this.#values[slot];
   }
@@ -111,9 +111,9 @@ export class Database {
    * Call this before modifying a value that was looked up with `read`, so that a running snapshot can save it first.
    */
   willChange(key: ByteString): void {
-    if (this.#walk === undefined) return;
+    if (this.#snapshotWalk === undefined) return;
     const slot = this.#slotOf(key);
-    if (slot >= 0) this.#walk.slots.before(slot);
+    if (slot >= 0) this.#snapshotWalk.slots.before(slot);
   }
 
   /** Looks up a key without counting a hit or updating its access time. Used by OBJECT, DEBUG and SCAN TYPE. */
@@ -179,7 +179,8 @@ export class Database {
   /** Deletes a key. Returns false if it didn't exist or had already expired. */
   delete(key: ByteString): boolean {
     const slot = this.#slotOf(key);
-    if (slot < 0 || (this.#live(slot) < 0 && this.#host.expiredKeys !== 'replaceable')) return false;
+    if (slot < 0 || (this.#slotUnlessExpired(slot) < 0 && this.#host.expiredKeys !== 'replaceable'))
+      return false;
     this.#removeAt(slot);
     return true;
   }
@@ -195,7 +196,7 @@ export class Database {
   setExpiry(key: ByteString, atMs: number): void {
     const slot = this.#slotOf(key);
     if (slot < 0) return;
-    if (this.#walk !== undefined) this.#walk.slots.before(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.before(slot);
     this.#expiry.set(slot, atMs);
     this.#host.keyGotTtl(this, key, atMs);
   }
@@ -205,7 +206,7 @@ export class Database {
     if (this.#expiry.size === 0) return false;
     const slot = this.#slotOf(key);
     if (slot < 0) return false;
-    if (this.#walk !== undefined) this.#walk.slots.before(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.before(slot);
     return this.#expiry.remove(slot);
   }
 
@@ -235,12 +236,12 @@ export class Database {
   /** Updates a key's tracked size after the command `argv` modified it. */
   measureAgain(key: ByteString, argv: readonly ByteString[]): void {
     const slot = this.#slotOf(key);
-    if (slot >= 0) this.#sizes?.changed(slot, this.keyInSlot(slot), argv);
+    if (slot >= 0) this.#sizes?.onKeyChanged(slot, this.keyInSlot(slot), argv);
   }
 
   /** Deletes the key in a slot and returns its name, or undefined if it had already expired. */
   removeSlot(slot: number): ByteString | undefined {
-    if (this.#live(slot) < 0) return undefined;
+    if (this.#slotUnlessExpired(slot) < 0) return undefined;
     const key = this.#table.keyAt(slot);
     this.#removeAt(slot);
     return key;
@@ -255,7 +256,7 @@ export class Database {
       const slot = Math.floor(random() * this.size);
       const key = this.#table.keyAt(slot);
       if (
-        this.#live(slot) >= 0 ||
+        this.#slotUnlessExpired(slot) >= 0 ||
         (attempt >= MAX_RANDOM_KEY_ATTEMPTS && this.#host.expiredKeys !== 'removed')
       )
         return key;
@@ -273,7 +274,7 @@ export class Database {
     const stop = Math.max(0, slot - count);
     while (slot > stop) {
       slot--;
-      if (this.#live(slot) >= 0) visit(this.#table.keyAt(slot), this.#values[slot] as Value);
+      if (this.#slotUnlessExpired(slot) >= 0) visit(this.#table.keyAt(slot), this.#values[slot] as Value);
     }
     return Math.min(stop, this.size);
   }
@@ -314,19 +315,19 @@ export class Database {
   }
 
   clear(): void {
-    if (this.#walk !== undefined) this.#detachContents();
+    if (this.#snapshotWalk !== undefined) this.#detachContents();
     if (this.size > 0) processMemoryBudget.give(Number.POSITIVE_INFINITY);
     this.#table.clear();
     this.#lastKey = undefined;
     this.#values = [];
     this.#expiry.clear();
-    this.#access = new KeyAccess();
+    this.#access = new KeyAccessStamps();
     this.#sizes?.clear();
     this.#host.databaseFlushed(this);
   }
 
   /** Returns a deep copy of the contents. @throws ErrorReply OOM if there isn't enough memory */
-  copyContents(memory: Pick<Memory, 'admitsCopy'>): Contents {
+  copyContents(memory: Pick<Memory, 'admitsCopy'>): DatabaseContents {
     if (!memory.admitsCopy(this.size)) throw OUT_OF_MEMORY;
     return {
       table: this.#table.clone(),
@@ -340,8 +341,8 @@ export class Database {
   }
 
   /** Replaces the contents, taking ownership of the given structures. */
-  takeOver({ table, values, expiry, use }: Contents): void {
-    if (this.#walk !== undefined) this.#detachContents();
+  takeOver({ table, values, expiry, use }: DatabaseContents): void {
+    if (this.#snapshotWalk !== undefined) this.#detachContents();
     this.#table = table;
     this.#lastKey = undefined;
     this.#values = values;
@@ -361,9 +362,9 @@ export class Database {
     if (this.#sizes !== undefined && other.#sizes !== undefined)
       [this.#sizes, other.#sizes] = [other.#sizes, this.#sizes];
     else this.#sizes?.measureAll(this);
-    [this.#walk, other.#walk] = [other.#walk, this.#walk];
-    if (this.#walk !== undefined) this.#walk.home = this;
-    if (other.#walk !== undefined) other.#walk.home = other;
+    [this.#snapshotWalk, other.#snapshotWalk] = [other.#snapshotWalk, this.#snapshotWalk];
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.home = this;
+    if (other.#snapshotWalk !== undefined) other.#snapshotWalk.home = other;
   }
 
   /**
@@ -371,12 +372,13 @@ export class Database {
    * active at a time, so end it when you are done.
    */
   startWalk(visit: KeyVisitor): KeyWalk {
-    if (this.#walk !== undefined) throw new Error('another walk over this database is still in progress');
-    return (this.#walk = new KeyWalk(this, visit));
+    if (this.#snapshotWalk !== undefined)
+      throw new Error('another walk over this database is still in progress');
+    return (this.#snapshotWalk = new KeyWalk(this, visit));
   }
 
   endWalk(walk: KeyWalk): void {
-    if (this.#walk === walk) this.#walk = undefined;
+    if (this.#snapshotWalk === walk) this.#snapshotWalk = undefined;
   }
 
   /** Returns the key in a slot, with its value, expire time and LRU/LFU data. */
@@ -411,7 +413,7 @@ export class Database {
 
   /** Returns the slot of a key, or -1 if the key is missing or has expired. */
   #liveSlot(key: ByteString): number {
-    return this.#live(this.#slotOf(key));
+    return this.#slotUnlessExpired(this.#slotOf(key));
   }
 
   /** Like `#liveSlot`, for write commands. */
@@ -429,7 +431,7 @@ export class Database {
   }
 
   /** Returns `slot`, or -1 if its key has expired. An expired key is deleted if the host allows that. */
-  #live(slot: number): number {
+  #slotUnlessExpired(slot: number): number {
     if (slot < 0 || this.#expiry.size === 0 || !this.#isExpired(slot)) return slot;
     if (this.#host.expiredKeys === 'removed') this.#expire(slot);
     return -1;
@@ -454,7 +456,7 @@ export class Database {
   #initialiseSlot(key: ByteString, slot: number, value: Value): void {
     this.#lastKey = key;
     this.#lastSlot = slot;
-    if (this.#walk !== undefined) this.#walk.slots.added(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.added(slot);
     this.#values.push(value);
     this.#access.begin(slot, this.#host);
     this.#host.keyReady(this, key);
@@ -467,20 +469,21 @@ export class Database {
   #overwrite(slot: number, value: Value): void {
     if (this.#host.isAwaited && isStream(this.#values[slot]))
       this.#host.streamRemoved(this, this.#table.keyAt(slot));
-    if (this.#walk !== undefined) this.#walk.slots.before(slot);
-    if (this.#sizes !== undefined) this.#sizes.replaced(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.before(slot);
+    if (this.#sizes !== undefined) this.#sizes.onValueReplaced(slot);
     this.#values[slot] = value;
   }
 
   #removeAt(slot: number): void {
-    if (processMemoryBudget.isShort) processMemoryBudget.give(sizeOf(this.#values[slot] as Value));
+    if (processMemoryBudget.isShort)
+      processMemoryBudget.give(estimateFreedBytes(this.#values[slot] as Value));
     if (this.#host.isAwaited && isStream(this.#values[slot]))
       this.#host.streamRemoved(this, this.#table.keyAt(slot));
-    if (this.#walk !== undefined) this.#walk.slots.before(slot);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.before(slot);
     this.#lastKey = undefined;
     if (this.#expiry.size > 0) this.#expiry.remove(slot);
     const last = this.#table.removeAt(slot);
-    if (this.#walk !== undefined) this.#walk.slots.removed(slot, last);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slots.removed(slot, last);
     if (this.#sizes !== undefined) this.#sizes.removed(slot, last);
     const moved = this.#values.pop() as Value;
     if (last === slot) return;

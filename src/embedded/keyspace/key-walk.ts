@@ -4,7 +4,7 @@
  * After SWAPDB or FLUSHALL, the walk follows the original contents.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import { type GradualWalk, SlotWalk } from '../../base/structs/hash-table/walk.ts';
+import { type IncrementalWalk, SlotWalk } from '../../base/structs/hash-table/walk.ts';
 import type { Value } from './value/value.ts';
 
 /** A key visited by a walk. */
@@ -27,7 +27,7 @@ interface WalkedDatabase {
 
 export type KeyVisitor = (found: WalkedKey) => void;
 
-export class KeyWalk implements GradualWalk {
+export class KeyWalk implements IncrementalWalk {
   readonly slots: SlotWalk;
   /** The database that currently holds the contents being walked. */
   home: WalkedDatabase;

@@ -23,6 +23,6 @@ type ValueClasses = {
 export type TypedValue = ValueClasses[TypeName];
 
 /** Narrows a stored object to the union of the value classes. */
-export function typed(value: ObjectValue): TypedValue {
+export function asTypedValue(value: ObjectValue): TypedValue {
   return value as TypedValue;
 }

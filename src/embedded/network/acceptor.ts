@@ -5,11 +5,11 @@ import type { Command } from '../core/command/command.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
-import { namesOf } from './command-names.ts';
+import { getNameTable } from './command-names.ts';
 import { Connection, type Transport } from './connection.ts';
 import type { Flushable } from './group-commit.ts';
 import { PendingWrites } from './pending-writes.ts';
-import { DENIED, isDenied } from './protected-mode.ts';
+import { isDenied, PROTECTED_MODE_MESSAGE } from './protected-mode.ts';
 import { readInto } from './read-buffer.ts';
 
 /**
@@ -18,9 +18,9 @@ import { readInto } from './read-buffer.ts';
 const READ_BUFFER_BYTES = 64 * 1024;
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
-export class Acceptor {
+export class ConnectionAcceptor {
   readonly #core: Core;
-  readonly #names: NameTable<Command>;
+  readonly #commandNames: NameTable<Command>;
   readonly #buffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
   readonly #connections = new Set<Connection>();
   readonly #writes: PendingWrites;
@@ -28,12 +28,12 @@ export class Acceptor {
   constructor(core: Core, commands: CommandsByName) {
     this.#core = core;
     this.#writes = new PendingWrites(core);
-    this.#names = namesOf(commands);
+    this.#commandNames = getNameTable(commands);
   }
 
   /** Accepts a client; `path` is the unix socket that it has connected to, if any. */
   accept(accepted: Socket, path: string | undefined): void {
-    const refusal = this.#refusalOf(accepted, path);
+    const refusal = this.#checkAdmission(accepted, path);
     if (refusal !== undefined) {
       this.#core.stats.rejectedConnections++;
       accepted.on('error', () => accepted.destroy());
@@ -41,27 +41,27 @@ export class Acceptor {
       return;
     }
     this.#writes.recordAccepted();
-    this.#open(accepted, path);
+    this.#openConnection(accepted, path);
   }
 
   closeAll(): void {
     for (const connection of [...this.#connections]) connection.close({ flush: false });
   }
 
-  #refusalOf({ remoteAddress }: Socket, path: string | undefined): string | undefined {
+  #checkAdmission({ remoteAddress }: Socket, path: string | undefined): string | undefined {
     const { config, clients } = this.#core;
     if (clients.sessions.size + clients.httpCount >= config.maxclients) return TOO_MANY_CLIENTS;
-    return path === undefined && isDenied(config, remoteAddress) ? DENIED : undefined;
+    return path === undefined && isDenied(config, remoteAddress) ? PROTECTED_MODE_MESSAGE : undefined;
   }
 
-  #open(accepted: Socket, path: string | undefined): void {
+  #openConnection(accepted: Socket, path: string | undefined): void {
     const { config, log } = this.#core;
     let connection: Connection | undefined;
     const socket = readInto(accepted, this.#buffer, (chunk, start, end) =>
       connection?.receive(chunk, start, end),
     );
     const transport = new SocketTransport(socket, this.#writes, path);
-    const opened = new Connection(this.#core, this.#names, transport);
+    const opened = new Connection(this.#core, this.#commandNames, transport);
     connection = opened;
     this.#connections.add(opened);
     log.write(
@@ -70,12 +70,12 @@ export class Acceptor {
     );
     const keepAliveSeconds = config['tcp-keepalive'];
     if (keepAliveSeconds > 0) socket.setKeepAlive(true, keepAliveSeconds * 1000);
-    socket.on('drain', () => opened.drained());
-    socket.on('end', () => opened.ended());
+    socket.on('drain', () => opened.onDrain());
+    socket.on('end', () => opened.onInputEnd());
     socket.on('error', () => opened.close({ flush: false }));
     socket.on('close', () => {
       this.#connections.delete(opened);
-      opened.lost();
+      opened.onDisconnect();
       log.write('verbose', `Client closed connection ${transport.addr}`);
     });
     socket.resume();
@@ -107,7 +107,7 @@ class SocketTransport implements Transport {
     return this.#socket.writableLength;
   }
 
-  flushAtEnd(connection: Flushable): void {
+  flushAtTurnEnd(connection: Flushable): void {
     this.#writes.add(connection);
   }
 

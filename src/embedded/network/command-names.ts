@@ -5,13 +5,13 @@ import type { Command } from '../core/command/command.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import { NameTable } from '../wire/name-table.ts';
 
-const tables: WeakMap<CommandsByName, NameTable<Command>> = new WeakMap();
+const nameTableCache: WeakMap<CommandsByName, NameTable<Command>> = new WeakMap();
 
 /** Returns the NameTable for these commands, which must not change afterwards. */
-export function namesOf(commands: CommandsByName): NameTable<Command> {
-  const known = tables.get(commands);
+export function getNameTable(commands: CommandsByName): NameTable<Command> {
+  const known = nameTableCache.get(commands);
   if (known !== undefined) return known;
   const names = new NameTable<Command>(commands);
-  tables.set(commands, names);
+  nameTableCache.set(commands, names);
   return names;
 }

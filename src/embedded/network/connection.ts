@@ -6,7 +6,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
-import { microtask } from '../../base/event-loop.ts';
+import { realQueueMicrotask } from '../../base/event-loop.ts';
 import { ErrorReply, Push, type Reply, Sequence } from '../../base/reply.ts';
 import type { Timer } from '../../base/world.ts';
 import { formatClientLine } from '../core/client/client-line.ts';
@@ -19,8 +19,8 @@ import { RequestDecoder } from '../wire/decoder.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { ProtocolError } from '../wire/protocol-error.ts';
-import { recordSizes, type SizedCall } from './message-size.ts';
-import { Prefetch } from './prefetch.ts';
+import { type CallWithSizes, recordSizes } from './message-size.ts';
+import { Prefetcher } from './prefetch.ts';
 
 /**
  * When this many reply bytes are waiting for a client, the server stops reading from it. The limit is high, and
@@ -37,7 +37,7 @@ const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
 /** The interface that a Connection needs from a socket or its in-process replacement. */
 export interface Transport {
   /** Calls the connection's `flush`, either immediately or at the end of this event loop turn. */
-  flushAtEnd(connection: { flush(): void }): void;
+  flushAtTurnEnd(connection: { flush(): void }): void;
   /** Sends bytes. The buffer may be used again once `pendingBytes` is 0. */
   write(bytes: Buffer, written?: () => void): void;
   /** Replaces `write` for a transport that takes ownership of the buffer. The connection never reuses that buffer. */
@@ -57,7 +57,7 @@ export interface Transport {
 }
 
 /** Once this many reply bytes are buffered, they are sent without waiting for the end of the event loop turn. */
-const FLUSH_BYTES = 256 * 1024;
+const FLUSH_THRESHOLD_BYTES = 256 * 1024;
 /**
  * A connection is closed if a request starts with one of these words, which indicate HTTP. Otherwise a web page could
  * run commands by sending a request to this port.
@@ -73,16 +73,16 @@ export class Connection implements Peer {
   readonly #traffic = { received: 0, sent: 0, reads: 0 };
   #running = false;
   #flushScheduled = false;
-  #flushAtEnd = false;
+  #isTurnEndFlushPending = false;
   #paused = false;
   #closing = false;
   #closed = false;
   /** Whether the client has closed its sending side. */
-  #hasEnded = false;
-  readonly #prefetch = new Prefetch();
-  readonly #outputWatch = new OutputLimitMonitor();
+  #hasInputEnded = false;
+  readonly #prefetch = new Prefetcher();
+  readonly #outputLimitMonitor = new OutputLimitMonitor();
   /** Checks the output buffer again when the soft limit's time has elapsed. */
-  #recheck: Timer | undefined;
+  #outputLimitTimer: Timer | undefined;
 
   constructor(core: Core, names: NameTable<Command>, transport: Transport) {
     this.#core = core;
@@ -101,22 +101,22 @@ export class Connection implements Peer {
     this.#traffic.reads++;
     this.#decoder.feed(chunk, start, end);
     this.#run();
-    this.#decoder.retain();
-    if (this.#flushAtEnd) return;
-    this.#flushAtEnd = true;
-    this.#transport.flushAtEnd(this);
+    this.#decoder.copyUnreadInput();
+    if (this.#isTurnEndFlushPending) return;
+    this.#isTurnEndFlushPending = true;
+    this.#transport.flushAtTurnEnd(this);
   }
 
   /** Defers the flush, so that a publisher gets its reply before subscribers get the message, as in redis-server. */
   #flushAfterSender(): void {
-    if (this.#flushAtEnd) return;
-    this.#flushAtEnd = true;
-    microtask(() => this.#transport.flushAtEnd(this));
+    if (this.#isTurnEndFlushPending) return;
+    this.#isTurnEndFlushPending = true;
+    realQueueMicrotask(() => this.#transport.flushAtTurnEnd(this));
   }
 
   /** Sends the replies buffered during this event loop turn. */
   flush(): void {
-    this.#flushAtEnd = false;
+    this.#isTurnEndFlushPending = false;
     this.#flush();
     if (this.#core.limits.clients !== undefined && !this.#closed)
       this.#core.limits.clients.update(this.session);
@@ -125,7 +125,7 @@ export class Connection implements Peer {
   }
 
   /** Called when the transport has sent everything that was written. */
-  drained(): void {
+  onDrain(): void {
     if (this.#transport.pendingBytes > 0) return;
     this.#run();
     this.flush();
@@ -136,18 +136,18 @@ export class Connection implements Peer {
    * that a blocked or subscribed client isn't given elements or messages that would be lost. Replies to earlier
    * requests are still sent.
    */
-  ended(): void {
-    this.#hasEnded = true;
+  onInputEnd(): void {
+    this.#hasInputEnded = true;
     this.#closeIfEnded();
   }
 
   #closeIfEnded(): void {
-    if (!this.#hasEnded || this.#closing || this.#closed || this.#hasRequests) return;
+    if (!this.#hasInputEnded || this.#closing || this.#closed || this.#hasRequests) return;
     this.#closing = true;
     this.#core.clients.close(this.session);
-    if (this.#flushAtEnd) return;
-    this.#flushAtEnd = true;
-    this.#transport.flushAtEnd(this);
+    if (this.#isTurnEndFlushPending) return;
+    this.#isTurnEndFlushPending = true;
+    this.#transport.flushAtTurnEnd(this);
   }
 
   /**
@@ -164,10 +164,10 @@ export class Connection implements Peer {
   }
 
   /** Called when the connection is gone. */
-  lost(): void {
+  onDisconnect(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#recheck?.cancel();
+    this.#outputLimitTimer?.cancel();
     this.#core.clients.close(this.session);
   }
 
@@ -195,7 +195,7 @@ export class Connection implements Peer {
     reply,
     transaction,
     replyBytes,
-  }: Pick<SizedCall, 'reply' | 'transaction' | 'replyBytes'>): void {
+  }: Pick<CallWithSizes, 'reply' | 'transaction' | 'replyBytes'>): void {
     const { argv } = this.#decoder;
     const found = this.#core.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed?.get(argv[1]?.toLowerCase() ?? '') ?? found;
@@ -218,7 +218,7 @@ export class Connection implements Peer {
 
   close({ flush }: { flush: boolean }): void {
     if (!flush) {
-      this.lost();
+      this.onDisconnect();
       this.#transport.destroy();
       return;
     }
@@ -233,10 +233,10 @@ export class Connection implements Peer {
 
   describe(): PeerInfo {
     const { addr, laddr, fd, pendingBytes } = this.#transport;
-    const { argv, begun, unreadBytes } = this.#decoder;
+    const { argv, partialRequest, unreadBytes } = this.#decoder;
     const isRunning = this.#running;
     const args = isRunning || this.session.isWaiting ? argv : [];
-    const requestBytes = args.reduce((sum, arg) => sum + arg.length, begun.bytes);
+    const requestBytes = args.reduce((sum, arg) => sum + arg.length, partialRequest.bytes);
     const inputBytes = unreadBytes + (isRunning ? encodedBytes(args) : 0);
     const hasReplies = this.#writer.length > 0;
     return {
@@ -244,8 +244,8 @@ export class Connection implements Peer {
       laddr,
       fd,
       inputBytes,
-      awaitedBytes: begun.nextBytes,
-      argumentCount: args.length + begun.count,
+      awaitedBytes: partialRequest.nextBytes,
+      argumentCount: args.length + partialRequest.count,
       requestBytes,
       outputBytes: pendingBytes,
       hasReplies,
@@ -258,7 +258,7 @@ export class Connection implements Peer {
     this.#running = true;
     try {
       this.#runRequests();
-      if (this.session.dialog !== undefined) this.#forwardToDialog();
+      if (this.session.dialog !== undefined) this.#forwardToInteractiveCommand();
     } catch (error) {
       // The executor handles exceptions in commands. After any other exception the position in the input is unknown, so
       // close the connection.
@@ -290,8 +290,8 @@ export class Connection implements Peer {
       !session.isWaiting &&
       !hasTooMuchUnreadOutput(this.#transport)
     ) {
-      decoder.restricted = !session.authenticated;
-      if (!decoder.hasAhead) this.#prefetch.find(session.db, decoder.lookAhead());
+      decoder.isUnauthenticated = !session.authenticated;
+      if (!decoder.hasLookahead) this.#prefetch.prefetch(session.db, decoder.lookAhead());
       if (!decoder.next()) break;
       const { command, argv } = decoder;
       if (command === undefined && HTTP_PREFIXES.has((argv[0] as ByteString).toLowerCase())) {
@@ -308,7 +308,7 @@ export class Connection implements Peer {
       const replyBytes = written - length;
       if ((mayBeLarge || replyBytes >= observer.largeReply) && stats.commandsProcessed !== commandsProcessed)
         this.#recordSizes({ reply, transaction, replyBytes });
-      if (written > FLUSH_BYTES) this.#flush();
+      if (written > FLUSH_THRESHOLD_BYTES) this.#flush();
       this.#prefetch.next();
       leftBytes = decoder.pendingBytes;
     }
@@ -316,7 +316,7 @@ export class Connection implements Peer {
   }
 
   /** Forwards requests to an interactive command, such as the Lua debugger. */
-  #forwardToDialog(): void {
+  #forwardToInteractiveCommand(): void {
     const decoder = this.#decoder;
     while (this.session.dialog !== undefined && decoder.next()) this.session.dialog.hear(decoder.argv);
   }
@@ -328,7 +328,7 @@ export class Connection implements Peer {
   #reply(reply: Reply): void {
     const { session } = this;
     const mode = session.replyMode;
-    if (mode === 'on' || mode === 'skip-next' || isPushed(reply)) this.#write(reply);
+    if (mode === 'on' || mode === 'skip-next' || isPushMessage(reply)) this.#write(reply);
     else if (reply instanceof Sequence)
       for (const message of reply.replies) if (message instanceof Push) this.#write(message);
     if (mode === 'skip') session.replyMode = 'on';
@@ -351,7 +351,7 @@ export class Connection implements Peer {
   #flushSoon(): void {
     if (this.#flushScheduled) return;
     this.#flushScheduled = true;
-    microtask(() => {
+    realQueueMicrotask(() => {
       this.#flushScheduled = false;
       this.#run();
       this.flush();
@@ -373,7 +373,7 @@ export class Connection implements Peer {
       else this.#writer.release();
     }
     if (!this.#closing) return;
-    this.lost();
+    this.onDisconnect();
     this.#transport.end();
   }
 
@@ -383,7 +383,7 @@ export class Connection implements Peer {
     const limit = core.limits.output[clientClassOf(this.session)];
     if (limit.hardBytes === 0 && limit.softBytes === 0) return false;
     const unreadBytes = this.#transport.pendingBytes + this.#writer.length;
-    const waitMs = this.#outputWatch.waitMs(unreadBytes, limit, core.world);
+    const waitMs = this.#outputLimitMonitor.remainingGraceMs(unreadBytes, limit, core.world);
     if (waitMs === 0) {
       const line = formatClientLine(core, this.session).trimEnd();
       core.log.write(
@@ -394,8 +394,8 @@ export class Connection implements Peer {
       return true;
     }
     if (waitMs !== undefined)
-      this.#recheck ??= core.world.setTimer(() => {
-        this.#recheck = undefined;
+      this.#outputLimitTimer ??= core.world.setTimer(() => {
+        this.#outputLimitTimer = undefined;
         this.#enforceOutputLimit();
       }, waitMs);
     return false;
@@ -424,7 +424,7 @@ function encodedBytes(argv: readonly ByteString[]): number {
   return argv.reduce((sum, { length }) => sum + headBytes(length) + length + 2, headBytes(argv.length));
 }
 
-function isPushed(reply: Reply): boolean {
+function isPushMessage(reply: Reply): boolean {
   return reply instanceof Push || (reply instanceof Sequence && reply.replies[0] instanceof Push);
 }
 

@@ -27,11 +27,11 @@ const MAX_SKIPPED_WAITS = 64;
 export class GroupCommit {
   readonly #core: Pick<Core, 'logSync' | 'world'>;
   /** The clients of the previous group that haven't sent another request yet. */
-  #expected = new Set<Flushable>();
+  #expectedClients = new Set<Flushable>();
   #expectedCount = 0;
-  /** How many of the waiting connections have already been removed from `#expected`. */
-  #counted = 0;
-  #untilMs = Number.NaN;
+  /** How many of the waiting connections have already been removed from `#expectedClients`. */
+  #checkedWaitingCount = 0;
+  #deadlineAtMs = Number.NaN;
   /** The number of upcoming fsyncs that won't wait for more clients. */
   #waitsToSkip = 0;
   #nextWaitsToSkip = 1;
@@ -41,17 +41,17 @@ export class GroupCommit {
   }
 
   /** Whether to wait for more clients before syncing the AOF and answering the `waiting` connections. */
-  isIncomplete(waiting: readonly Flushable[]): boolean {
+  shouldWaitForMore(waiting: readonly Flushable[]): boolean {
     const { logSync, world } = this.#core;
     const { beforeReplies } = logSync;
     if (logSync.lastMs < FAST_FSYNC_MS) return false;
-    for (; this.#counted < waiting.length; this.#counted++)
-      this.#expected.delete(waiting[this.#counted] as Flushable);
+    for (; this.#checkedWaitingCount < waiting.length; this.#checkedWaitingCount++)
+      this.#expectedClients.delete(waiting[this.#checkedWaitingCount] as Flushable);
     if (beforeReplies === undefined || this.#waitsToSkip > 0) return false;
-    if (this.#expected.size <= this.#expectedCount * MAX_LATE_FRACTION) return false;
+    if (this.#expectedClients.size <= this.#expectedCount * MAX_LATE_FRACTION) return false;
     const nowMs = world.monotonicMs();
-    if (Number.isNaN(this.#untilMs)) this.#untilMs = nowMs + logSync.lastMs;
-    if (nowMs < this.#untilMs) return true;
+    if (Number.isNaN(this.#deadlineAtMs)) this.#deadlineAtMs = nowMs + logSync.lastMs;
+    if (nowMs < this.#deadlineAtMs) return true;
     this.#waitsToSkip = this.#nextWaitsToSkip;
     this.#nextWaitsToSkip = Math.min(this.#nextWaitsToSkip * 2, MAX_SKIPPED_WAITS);
     return false;
@@ -62,14 +62,14 @@ export class GroupCommit {
    * connections.
    */
   close(waiting: readonly Flushable[]): void {
-    this.#counted = 0;
-    this.#untilMs = Number.NaN;
+    this.#checkedWaitingCount = 0;
+    this.#deadlineAtMs = Number.NaN;
     const { logSync } = this.#core;
     const { beforeReplies } = logSync;
     if (logSync.lastMs < FAST_FSYNC_MS || beforeReplies === undefined) return;
     if (this.#waitsToSkip > 0) this.#waitsToSkip--;
     else this.#nextWaitsToSkip = 1;
-    this.#expected = new Set(waiting);
+    this.#expectedClients = new Set(waiting);
     this.#expectedCount = waiting.length;
   }
 }

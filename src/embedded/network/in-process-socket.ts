@@ -6,10 +6,10 @@
  * served.
  */
 import { Duplex } from 'node:stream';
-import { nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
+import { realClearTimeout, realSetImmediate, realSetTimeout } from '../../base/event-loop.ts';
 import type { SocketlessStream } from './ioredis-connector.ts';
 
-type Done = (error?: Error | null) => void;
+type DoneCallback = (error?: Error | null) => void;
 
 export class InProcessSocket extends Duplex {
   connecting = true;
@@ -34,23 +34,23 @@ export class InProcessSocket extends Duplex {
 
   override _read(): void {}
 
-  override _write(chunk: string | Buffer, encoding: BufferEncoding, done: Done): void {
+  override _write(chunk: string | Buffer, encoding: BufferEncoding, done: DoneCallback): void {
     this.#idleTimer?.refresh();
     this.#stream.write(chunk, encoding === 'utf8' ? undefined : encoding);
     done();
   }
 
-  override _final(done: Done): void {
+  override _final(done: DoneCallback): void {
     this.#stream.end();
     done();
   }
 
-  override _destroy(error: Error | null, done: Done): void {
+  override _destroy(error: Error | null, done: DoneCallback): void {
     this.connecting = false;
     this.setTimeout(0);
     this.#stream.destroy();
     done(error);
-    nextTurn(() => this.emit('close', Boolean(error)));
+    realSetImmediate(() => this.emit('close', Boolean(error)));
   }
 
   destroySoon(): void {
@@ -59,8 +59,8 @@ export class InProcessSocket extends Duplex {
 
   /** Emits `timeout` after this long without traffic; 0 turns that off. */
   setTimeout(ms: number, listener?: () => void): this {
-    stopTimeout(this.#idleTimer);
-    this.#idleTimer = ms > 0 ? startTimeout(() => this.#timeOut(), ms).unref() : undefined;
+    realClearTimeout(this.#idleTimer);
+    this.#idleTimer = ms > 0 ? realSetTimeout(() => this.#timeOut(), ms).unref() : undefined;
     if (listener === undefined) return this;
     return ms > 0 ? this.once('timeout', listener) : this.off('timeout', listener);
   }

@@ -3,24 +3,25 @@
  * its `Connector` for a stream and speaks RESP over it; this stream passes the bytes directly to the engine.
  */
 import { EventEmitter } from 'node:events';
-import { KeepAlive, nextTick, nextTurn } from '../../base/event-loop.ts';
+import { KeepAlive, nextTick, realSetImmediate } from '../../base/event-loop.ts';
 import type { Command } from '../core/command/command.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
-import { namesOf } from './command-names.ts';
+import { getNameTable } from './command-names.ts';
 import { Connection } from './connection.ts';
-import { connectionRefused, type RefusedAddress } from './refused-connection.ts';
+import { connectionRefusedError, type RefusedAddress } from './refused-connection.ts';
 import { type Runnable, TurnQueue } from './turn-queue.ts';
-import { WriteOrder } from './write-order.ts';
+import { OrderedWriteQueue } from './write-order.ts';
 
-const queues: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: WriteOrder }> = new WeakMap();
+const queuesByCore: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: OrderedWriteQueue }> =
+  new WeakMap();
 
 /** On loopback, a client is ready after three round trips: to connect, to introduce itself, and for its ready check. */
-const OPENING_TURNS = 3;
+const CONNECT_DELAY_TURNS = 3;
 const MAX_HANDSHAKE_REPLIES = 4;
 /** The commands with which clients set up a connection. */
-const HANDSHAKE = /^(hello|auth|select|readonly|info|client\|(setinfo|setname))$/;
+const HANDSHAKE_COMMAND_PATTERN = /^(hello|auth|select|readonly|info|client\|(setinfo|setname))$/;
 
 /** The connector methods that ioredis calls. */
 interface Connector {
@@ -69,7 +70,7 @@ export function socketless(
   core: Core,
   { commands = core.commands, isOpen, ...settings }: SocketlessSettings = {},
 ): SocketlessOptions {
-  const names = namesOf(commands);
+  const names = getNameTable(commands);
   return {
     Connector: class implements Connector {
       readonly #address: RefusedAddress;
@@ -114,7 +115,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   readonly #core: Core;
   readonly #connection: Connection;
   readonly #queue: TurnQueue;
-  readonly #input: WriteOrder;
+  readonly #inputQueue: OrderedWriteQueue;
   #output: Buffer | undefined;
   /** Any further buffers that are waiting to be emitted after `#output`. There are rarely any. */
   #moreOutput: Buffer[] = [];
@@ -124,7 +125,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   #mayKeepAlive: boolean;
   #ending = false;
   #isInHandshake = false;
-  #handshakeReplies = 0;
+  #handshakeReplyCount = 0;
 
   constructor(core: Core, names: NameTable<Command>, settings: StreamSettings = {}) {
     super();
@@ -132,12 +133,12 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     this.#mayKeepAlive = keepsAlive;
     this.#imitatesLoopback = imitatesLoopback;
     this.#core = core;
-    const shared = queues.get(core) ?? { turns: new TurnQueue(), writes: new WriteOrder() };
-    queues.set(core, shared);
+    const shared = queuesByCore.get(core) ?? { turns: new TurnQueue(), writes: new OrderedWriteQueue() };
+    queuesByCore.set(core, shared);
     this.#queue = shared.turns;
-    this.#input = imitatesLoopback ? shared.writes : new WriteOrder();
+    this.#inputQueue = imitatesLoopback ? shared.writes : new OrderedWriteQueue();
     this.#connection = new Connection(core, names, {
-      flushAtEnd: (connection) => connection.flush(),
+      flushAtTurnEnd: (connection) => connection.flush(),
       write: (bytes) => this.#send(Buffer.from(bytes)),
       adopt: (bytes) => this.#send(bytes),
       pendingBytes: 0,
@@ -149,15 +150,15 @@ export class SocketlessStream extends EventEmitter implements Runnable {
       laddr: 'in-process',
       fd: -1,
     });
-    if (refusedAt === undefined) this.#connectAfter(imitatesLoopback ? OPENING_TURNS : 1);
-    else nextTurn(() => this.#refused(refusedAt));
+    if (refusedAt === undefined) this.#connectAfter(imitatesLoopback ? CONNECT_DELAY_TURNS : 1);
+    else realSetImmediate(() => this.#emitConnectionRefused(refusedAt));
   }
 
   write(chunk: string | Buffer, encoding?: BufferEncoding | (() => void), done?: () => void): boolean {
     if (this.destroyed || this.#ending) return false;
     const isEncoded = typeof chunk === 'string' && typeof encoding === 'string';
-    this.#input.add(this.#connection, isEncoded ? Buffer.from(chunk, encoding) : chunk);
-    this.#schedule();
+    this.#inputQueue.add(this.#connection, isEncoded ? Buffer.from(chunk, encoding) : chunk);
+    this.#scheduleRun();
     const written = typeof encoding === 'function' ? encoding : done;
     if (written !== undefined) nextTick(written);
     return true;
@@ -165,8 +166,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
 
   /** Closes the connection. Commands that were already written still run, as they would over a socket. */
   end(): this {
-    if (this.#input.hasWritesOf(this.#connection)) this.#input.drain();
-    this.#connection.lost();
+    if (this.#inputQueue.hasWritesOf(this.#connection)) this.#inputQueue.drain();
+    this.#connection.onDisconnect();
     this.#endSoon();
     return this;
   }
@@ -208,61 +209,63 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   }
 
   #connectAfter(turns: number): void {
-    nextTurn(() => (turns > 1 && !this.#ending ? this.#connectAfter(turns - 1) : this.#connected()));
+    realSetImmediate(() =>
+      turns > 1 && !this.#ending ? this.#connectAfter(turns - 1) : this.#emitConnect(),
+    );
   }
 
-  #connected(): void {
+  #emitConnect(): void {
     this.connecting = false;
     if (this.#ending) return;
     this.#isInHandshake = this.#imitatesLoopback;
-    if (this.#isInHandshake) nextTurn(() => (this.#isInHandshake = false));
+    if (this.#isInHandshake) realSetImmediate(() => (this.#isInHandshake = false));
     this.emit('connect');
     // ioredis waits for this event instead of `connect` if the client has options for TLS.
     this.emit('secureConnect');
   }
 
-  #refused(address: RefusedAddress): void {
+  #emitConnectionRefused(address: RefusedAddress): void {
     this.connecting = false;
     if (this.#ending) return;
     this.#ending = true;
-    this.emit('error', connectionRefused(address));
+    this.emit('error', connectionRefusedError(address));
     this.#finish(true);
   }
 
   #send(bytes: Buffer): void {
     if (this.#output === undefined) this.#output = bytes;
     else this.#moreOutput.push(bytes);
-    this.#schedule();
+    this.#scheduleRun();
   }
 
   #endSoon(): void {
     if (this.#ending) return;
     this.#ending = true;
     this.writable = false;
-    this.#schedule();
+    this.#scheduleRun();
   }
 
-  #schedule(): void {
+  #scheduleRun(): void {
     if (this.#scheduled || this.destroyed) return;
     this.#scheduled = true;
     if (this.#isInHandshake) nextTick(() => this.#runHandshake());
-    else if (this.#imitatesLoopback) nextTurn(() => this.run());
+    else if (this.#imitatesLoopback) realSetImmediate(() => this.run());
     else this.#queue.add(this);
   }
 
   /** Answers at once, unless the client has sent one of the application's commands. */
   #runHandshake(): void {
-    this.#input.drain();
+    this.#inputQueue.drain();
     this.#isInHandshake &&=
-      HANDSHAKE.test(this.#connection.session.lastCommand) &&
-      this.#handshakeReplies++ < MAX_HANDSHAKE_REPLIES;
+      HANDSHAKE_COMMAND_PATTERN.test(this.#connection.session.lastCommand) &&
+      this.#handshakeReplyCount++ < MAX_HANDSHAKE_REPLIES;
     if (this.#isInHandshake) this.run();
-    else nextTurn(() => this.run());
+    else realSetImmediate(() => this.run());
   }
 
   /** Runs the requests that were written, then emits the replies. */
   run(): void {
-    this.#input.drain();
+    this.#inputQueue.drain();
     this.#scheduled = false;
     const output = this.#output;
     const more = this.#moreOutput.length > 0 ? this.#moreOutput.splice(0) : undefined;
@@ -270,7 +273,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     if (output !== undefined) this.emit('data', output);
     if (more !== undefined) for (const bytes of more) this.emit('data', bytes);
     // Emit `end` in a later event loop turn than the last reply. Real sockets behave that way, and clients rely on it.
-    if (this.#ending && this.#output === undefined) nextTurn(() => this.#finish(false));
+    if (this.#ending && this.#output === undefined) realSetImmediate(() => this.#finish(false));
     else this.#updateKeepAlive();
   }
 
@@ -289,7 +292,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     if (this.destroyed) return;
     this.destroyed = true;
     this.#keepAlive.end();
-    this.#connection.lost();
+    this.#connection.onDisconnect();
     if (!hadError) this.emit('end');
     this.emit('close', hadError);
   }

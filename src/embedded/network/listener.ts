@@ -22,7 +22,7 @@ interface BindAddress {
 }
 
 /** Translates the wildcards of redis.conf's `bind` into addresses. */
-const WILDCARDS: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::*': '::' };
+const ADDRESS_BY_WILDCARD: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::*': '::' };
 
 export class TcpListener {
   #options: ListenerOptions;
@@ -56,7 +56,11 @@ export class TcpListener {
     try {
       for (const host of hosts) {
         const address = host.replace(/^-/, '');
-        const bindAddress = { port: found, host: WILDCARDS[address] ?? address, ipv6Only: hosts.length > 1 };
+        const bindAddress = {
+          port: found,
+          host: ADDRESS_BY_WILDCARD[address] ?? address,
+          ipv6Only: hosts.length > 1,
+        };
         const net = await listenAt(bindAddress, this.#options).catch((error: NodeJS.ErrnoException) => {
           if (host.startsWith('-') && isAddressUnavailable(error)) return undefined;
           throw error;
@@ -79,7 +83,7 @@ export class TcpListener {
    * Moves to another port or address. Port 0 stops listening.
    * @throws Error from node:net, after trying to reopen the previous port and addresses
    */
-  async move(bindAddress: BindAddress): Promise<void> {
+  async rebind(bindAddress: BindAddress): Promise<void> {
     const before = this.#bindAddress;
     const wasOpen = this.#servers.length > 0;
     // Close first, because the new addresses may include the old ones.
@@ -97,8 +101,8 @@ export class TcpListener {
   /**
    * Replaces the TLS options, such as the certificate. @throws Error if they are invalid, leaving the old ones in place
    */
-  secure(tls: TlsOptions): void {
-    for (const net of this.#servers) secure(net as TlsServer, tls);
+  setTlsOptions(tls: TlsOptions): void {
+    for (const net of this.#servers) applyTlsOptions(net as TlsServer, tls);
     this.#options = { ...this.#options, tls: { ...this.#options.tls, ...tls } };
   }
 
@@ -145,7 +149,7 @@ export function closeServer(net: NetServer): Promise<unknown> {
  * `setSecureContext` ignores the client certificate options, so set those as properties, which Node reads for each
  * connection.
  */
-function secure(net: TlsServer, options: TlsOptions): void {
+function applyTlsOptions(net: TlsServer, options: TlsOptions): void {
   net.setSecureContext(options);
   const { requestCert, rejectUnauthorized } = options;
   if (requestCert !== undefined) Object.assign(net, { requestCert });

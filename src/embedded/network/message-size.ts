@@ -7,7 +7,7 @@ import type { Core } from '../core/core.ts';
 import { withoutSecrets } from '../core/observe/redaction.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 
-export interface SizedCall {
+export interface CallWithSizes {
   readonly command: Command;
   readonly argv: readonly ByteString[];
   readonly reply: Reply | undefined;
@@ -17,7 +17,7 @@ export interface SizedCall {
   readonly replyBytes: number;
 }
 
-export function recordSizes(core: Core, session: Session, call: SizedCall): void {
+export function recordSizes(core: Core, session: Session, call: CallWithSizes): void {
   const { command, argv, reply, transaction, requestBytes, replyBytes } = call;
   if (command.name !== 'exec') {
     recordCall(core, session, { command, argv }, { requestBytes, replyBytes });
@@ -38,8 +38,8 @@ export function recordSizes(core: Core, session: Session, call: SizedCall): void
 function recordCall(
   { observer, world }: Core,
   { peer, name }: Session,
-  { command, argv }: Pick<SizedCall, 'command' | 'argv'>,
-  { requestBytes, replyBytes }: Pick<SizedCall, 'requestBytes' | 'replyBytes'>,
+  { command, argv }: Pick<CallWithSizes, 'command' | 'argv'>,
+  { requestBytes, replyBytes }: Pick<CallWithSizes, 'requestBytes' | 'replyBytes'>,
 ): void {
   const amounts = [
     [observer.logs['large-request'], requestBytes],

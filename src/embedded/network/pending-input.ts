@@ -4,9 +4,9 @@
  */
 const SCRATCH_BYTES = 16 * 1024;
 /** UTF-8 needs at most this many bytes for one UTF-16 code unit. */
-const MAX_BYTES_PER_UNIT = 3;
+const MAX_BYTES_PER_CODE_UNIT = 3;
 /** Longer input is kept as Buffers, so that a huge pipeline can't exceed the maximum length of a string. */
-const MAX_TEXT_LENGTH = Math.floor(SCRATCH_BYTES / MAX_BYTES_PER_UNIT);
+const MAX_TEXT_LENGTH = Math.floor(SCRATCH_BYTES / MAX_BYTES_PER_CODE_UNIT);
 
 export interface Receiver {
   /**

@@ -3,7 +3,7 @@
  * socket wakes the client's process if it is asleep, which costs more than the write itself. When the writes are sent
  * together, only the first pays that cost.
  */
-import { nextTurn, sleepSync } from '../../base/event-loop.ts';
+import { realSetImmediate, sleepSync } from '../../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 import { type Flushable, GroupCommit } from './group-commit.ts';
 
@@ -19,13 +19,13 @@ const SLEEP_MS = 0.05;
 export class PendingWrites {
   readonly #core: Core;
   readonly #groupCommit: GroupCommit;
-  #waiting: Flushable[] = [];
-  #isDue = false;
+  #waitingConnections: Flushable[] = [];
+  #isFlushScheduled = false;
   /**
    * The number of clients accepted during the current streak of event loop turns in which new clients kept connecting.
    */
-  #accepted = 0;
-  #acceptedBefore = 0;
+  #acceptedCount = 0;
+  #previousAcceptedCount = 0;
 
   constructor(core: Core) {
     this.#core = core;
@@ -33,42 +33,42 @@ export class PendingWrites {
   }
 
   add(connection: Flushable): void {
-    if (this.#waiting.push(connection) === 1) this.#core.logSync.turnsWithReplies++;
-    this.#endLater();
+    if (this.#waitingConnections.push(connection) === 1) this.#core.logSync.turnsWithReplies++;
+    this.#scheduleFlush();
   }
 
   recordAccepted(): void {
-    this.#accepted++;
-    this.#endLater();
+    this.#acceptedCount++;
+    this.#scheduleFlush();
   }
 
-  #endLater(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
-    nextTurn(this.#end);
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    realSetImmediate(this.#flushAtTurnEnd);
   }
 
-  readonly #end = (): void => {
-    this.#isDue = false;
-    if (this.#expectsMoreClients()) this.#endLater();
-    if (this.#acceptedBefore > 0 && this.#acceptedBefore < MAX_AWAITED_CLIENTS) return;
-    const waiting = this.#waiting;
+  readonly #flushAtTurnEnd = (): void => {
+    this.#isFlushScheduled = false;
+    if (this.#expectsMoreClients()) this.#scheduleFlush();
+    if (this.#previousAcceptedCount > 0 && this.#previousAcceptedCount < MAX_AWAITED_CLIENTS) return;
+    const waiting = this.#waitingConnections;
     if (waiting.length === 0) return;
-    if (this.#groupCommit.isIncomplete(waiting)) {
+    if (this.#groupCommit.shouldWaitForMore(waiting)) {
       sleepSync(SLEEP_MS);
-      this.#endLater();
+      this.#scheduleFlush();
       return;
     }
     this.#groupCommit.close(waiting);
-    this.#waiting = [];
+    this.#waitingConnections = [];
     this.#core.logSync.turnsWithReplies--;
     for (const connection of waiting) connection.flush();
   };
 
   /** Whether a client connected in this turn, so that more may be waiting. */
   #expectsMoreClients(): boolean {
-    if (this.#accepted === this.#acceptedBefore) this.#accepted = 0;
-    this.#acceptedBefore = this.#accepted;
-    return this.#accepted > 0;
+    if (this.#acceptedCount === this.#previousAcceptedCount) this.#acceptedCount = 0;
+    this.#previousAcceptedCount = this.#acceptedCount;
+    return this.#acceptedCount > 0;
   }
 }

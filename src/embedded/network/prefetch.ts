@@ -16,12 +16,12 @@ interface PrefetchCursor {
   next(): void;
 }
 
-export class Prefetch {
+export class Prefetcher {
   #cursor: PrefetchCursor | undefined;
 
   /** Prefetches for the upcoming requests, which must be in order. */
-  find(db: Database, requests: readonly Request[]): void {
-    this.#cursor = requests.length < 2 ? undefined : findFor(db, requests);
+  prefetch(db: Database, requests: readonly Request[]): void {
+    this.#cursor = requests.length < 2 ? undefined : prefetchRequests(db, requests);
   }
 
   /** Call it after each request, to advance to the next one. */
@@ -30,14 +30,14 @@ export class Prefetch {
   }
 }
 
-function findFor(db: Database, requests: readonly Request[]): PrefetchCursor | undefined {
+function prefetchRequests(db: Database, requests: readonly Request[]): PrefetchCursor | undefined {
   const key = keyOf(requests[0]);
-  if (key === keyOf(requests.at(-1))) return findInCollection(db, key, requests);
+  if (key === keyOf(requests.at(-1))) return prefetchInCollection(db, key, requests);
   return db.size < MIN_TABLE_SIZE ? undefined : db.findAhead(requests.map(keyOf));
 }
 
 /** Prefetches elements when the requests all address the same key. */
-function findInCollection(
+function prefetchInCollection(
   db: Database,
   key: ByteString,
   requests: readonly Request[],

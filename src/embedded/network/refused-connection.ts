@@ -12,7 +12,7 @@ export interface RefusedAddress {
 }
 
 /** Builds the error that node:net emits, which names the resolved address rather than `localhost`. */
-export function connectionRefused({ host = 'localhost', port = 6379, path }: RefusedAddress): Error {
+export function connectionRefusedError({ host = 'localhost', port = 6379, path }: RefusedAddress): Error {
   const address = path || (host === 'localhost' ? '127.0.0.1' : host);
   return Object.assign(new Error(`connect ECONNREFUSED ${path || `${address}:${port}`}`), {
     errno: process.platform === 'win32' ? WINDOWS_ERRNO : -constants.errno.ECONNREFUSED,

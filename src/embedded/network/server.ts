@@ -6,8 +6,8 @@ import { retainPackageFiles } from '../../base/package-files.ts';
 import { RealWorld, type Timer } from '../../base/world.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
-import { CANNOT_LISTEN, type MovePort, type PortName } from '../core/port/listening.ts';
-import { Acceptor } from './acceptor.ts';
+import { CANNOT_LISTEN, type PortName, type RebindPort } from '../core/port/listening.ts';
+import { ConnectionAcceptor } from './acceptor.ts';
 import { closeServer, type ListenerOptions, listenAt, TcpListener } from './listener.ts';
 
 /** Options for {@link Engine.listen}. */
@@ -85,7 +85,7 @@ export interface Server {
 
 /** By default, servers only accept connections from this machine. */
 export const DEFAULT_HOST = '127.0.0.1';
-const RETAIN_AFTER_MS = 1_000;
+const PRELOAD_DELAY_MS = 1_000;
 
 /**
  * Starts a server, and resolves once it accepts connections. `commands` replaces the engine's command table for its
@@ -99,7 +99,7 @@ export async function listen(
 ): Promise<Server> {
   const { path, protectedMode, tls } = options;
   if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
-  const acceptor = new Acceptor(core, commands);
+  const acceptor = new ConnectionAcceptor(core, commands);
   const termsOf = (place?: string): ListenerOptions => ({
     accept: (socket) => acceptor.accept(socket, place),
     backlog: core.config['tcp-backlog'],
@@ -107,8 +107,8 @@ export async function listen(
   const tcp = new TcpListener({ ...termsOf(), tls });
   const name: PortName = tls === undefined ? 'port' : 'tls-port';
   if (path === undefined || options.port !== undefined) await openPort(core, tcp, name, options);
-  const retaining = retainFilesSoon();
-  const move = movePort(core, tcp);
+  const retaining = scheduleFilePreload();
+  const move = createPortRebinder(core, tcp);
   if (tcp.port !== 0) core.listening[name] = move;
   let unix: NetServer | undefined;
   const close = async (): Promise<void> => {
@@ -118,7 +118,7 @@ export async function listen(
     await Promise.all([tcp.close(), unix && closeServer(unix)]);
   };
   try {
-    if (path !== undefined) unix = await openPath(core, path, termsOf(path));
+    if (path !== undefined) unix = await listenOnUnixSocket(core, path, termsOf(path));
   } catch (error) {
     await close();
     throw error;
@@ -138,7 +138,7 @@ export async function listen(
     path,
     setSecureContext(changed) {
       if (tls === undefined) throw new Error('this server does not use TLS: pass the option tls to listen()');
-      tcp.secure(changed);
+      tcp.setTlsOptions(changed);
     },
     close,
     unref() {
@@ -152,8 +152,8 @@ export async function listen(
  * Schedules loading the package's lazily loaded files into memory, so that a running server keeps working if the
  * package is removed or upgraded. The delay lets servers in tests, which are usually closed sooner, skip the work.
  */
-export function retainFilesSoon(): Timer {
-  return new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
+export function scheduleFilePreload(): Timer {
+  return new RealWorld().setTimer(retainPackageFiles, PRELOAD_DELAY_MS);
 }
 
 async function openPort(
@@ -169,10 +169,10 @@ async function openPort(
   Object.assign(config, { [name]: tcp.port, bind: hosts.join(' ') });
 }
 
-function movePort({ log }: Core, tcp: TcpListener): MovePort {
+function createPortRebinder({ log }: Core, tcp: TcpListener): RebindPort {
   return async (port, hosts) => {
     try {
-      await tcp.move({ port, hosts });
+      await tcp.rebind({ port, hosts });
       return undefined;
     } catch (error) {
       log.write(
@@ -201,7 +201,7 @@ function removeStaleSocket(path: string): void {
     );
 }
 
-async function openPath(
+async function listenOnUnixSocket(
   { config }: Core,
   path: string,
   listenerOptions: ListenerOptions,

@@ -4,7 +4,7 @@
  * Running them on `process.nextTick` is fast, but a loop of awaited commands would never let timers or I/O run. So ticks are
  * only used until the clock moves on by a millisecond, the resolution of timers. After that, work waits for the event loop.
  */
-import { dateNow, nextTick, nextTurn } from '../../base/event-loop.ts';
+import { dateNow, nextTick, realSetImmediate } from '../../base/event-loop.ts';
 
 /**
  * The maximum number of `process.nextTick` runs between two event loop turns. It guarantees that timers and I/O run
@@ -18,8 +18,8 @@ export interface Runnable {
 
 export class TurnQueue {
   /** The first ready connection. Usually it is the only one, so no array is needed. */
-  #first: Runnable | undefined;
-  #others: Runnable[] = [];
+  #firstReady: Runnable | undefined;
+  #otherReady: Runnable[] = [];
   /**
    * The number of times that `process.nextTick` may still be used before the next event loop turn, or -1 if no turn is
    * scheduled.
@@ -28,11 +28,11 @@ export class TurnQueue {
   #turnScheduledAtMs = 0;
 
   add(runnable: Runnable): void {
-    if (this.#first !== undefined) {
-      this.#others.push(runnable);
+    if (this.#firstReady !== undefined) {
+      this.#otherReady.push(runnable);
       return;
     }
-    this.#first = runnable;
+    this.#firstReady = runnable;
     if (this.#ticksLeft < 0) this.#scheduleTurn();
     else if (this.#ticksLeft === 0 || dateNow() !== this.#turnScheduledAtMs) return;
     this.#ticksLeft--;
@@ -46,12 +46,12 @@ export class TurnQueue {
   #scheduleTurn(): void {
     this.#ticksLeft = MAX_TICKS;
     this.#turnScheduledAtMs = dateNow();
-    nextTurn(this.#onTurn);
+    realSetImmediate(this.#onTurn);
   }
 
   readonly #onTurn = (): void => {
     this.#ticksLeft = -1;
-    if (this.#first === undefined) return;
+    if (this.#firstReady === undefined) return;
     // Schedule the next event loop turn before sending the replies. This starts the one millisecond during which
     // `process.nextTick` may be used, so the time that callers spend handling the replies counts towards it.
     this.#scheduleTurn();
@@ -59,10 +59,10 @@ export class TurnQueue {
   };
 
   readonly #runReady = (): void => {
-    const first = this.#first;
-    this.#first = undefined;
-    if (this.#others.length === 0) first?.run();
-    else this.#runEach([first, ...this.#others.splice(0)]);
+    const first = this.#firstReady;
+    this.#firstReady = undefined;
+    if (this.#otherReady.length === 0) first?.run();
+    else this.#runEach([first, ...this.#otherReady.splice(0)]);
   };
 
   #runEach(ready: readonly (Runnable | undefined)[]): void {

@@ -4,42 +4,46 @@
  */
 import { PendingInput, type Receiver } from './pending-input.ts';
 
-export class WriteOrder {
+export class OrderedWriteQueue {
   /** The latest writes, which all belong to `#lastWriter`. Usually there are no others. */
-  readonly #latest = new PendingInput();
+  readonly #latestWrites = new PendingInput();
   #lastWriter: Receiver | undefined;
-  readonly #earlier: { readonly writer: Receiver; readonly chunk: Buffer }[] = [];
-  /** The index of the first of `#earlier` that hasn't been delivered. */
-  #next = 0;
+  readonly #earlierWrites: { readonly writer: Receiver; readonly chunk: Buffer }[] = [];
+  /** The index of the first of `#earlierWrites` that hasn't been delivered. */
+  #nextEarlierIndex = 0;
 
   add(writer: Receiver, chunk: string | Buffer): void {
     if (this.#lastWriter !== undefined && this.#lastWriter !== writer)
-      this.#earlier.push({ writer: this.#lastWriter, chunk: this.#latest.take() });
+      this.#earlierWrites.push({ writer: this.#lastWriter, chunk: this.#latestWrites.take() });
     this.#lastWriter = writer;
-    this.#latest.add(chunk);
+    this.#latestWrites.add(chunk);
   }
 
   hasWritesOf(writer: Receiver): boolean {
     return (
       this.#lastWriter === writer ||
-      this.#earlier.some((each, i) => i >= this.#next && each.writer === writer)
+      this.#earlierWrites.some((each, i) => i >= this.#nextEarlierIndex && each.writer === writer)
     );
   }
 
   /** Delivers every write. An event listener may add more meanwhile, or call this method again. */
   drain(): void {
-    if (this.#earlier.length > 0) this.#drainEarlier();
+    if (this.#earlierWrites.length > 0) this.#drainEarlier();
     const writer = this.#lastWriter;
     this.#lastWriter = undefined;
-    if (writer !== undefined) this.#latest.drainInto(writer);
+    if (writer !== undefined) this.#latestWrites.drainInto(writer);
   }
 
   #drainEarlier(): void {
-    for (let write = this.#earlier[this.#next]; write !== undefined; write = this.#earlier[this.#next]) {
-      this.#next++;
+    for (
+      let write = this.#earlierWrites[this.#nextEarlierIndex];
+      write !== undefined;
+      write = this.#earlierWrites[this.#nextEarlierIndex]
+    ) {
+      this.#nextEarlierIndex++;
       write.writer.receive(write.chunk, 0, write.chunk.length);
     }
-    this.#earlier.length = 0;
-    this.#next = 0;
+    this.#earlierWrites.length = 0;
+    this.#nextEarlierIndex = 0;
   }
 }

@@ -13,33 +13,38 @@ import { type Command, FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import type { LogLevel } from '../core/parameter/log.ts';
 import { nextSaveDueMs, parseSavePoints, type SavePoint } from '../core/parameter/save-point.ts';
-import type { Persistence, PersistenceInfo, ReloadOptions, Transfer } from '../core/port/persistence.ts';
+import type {
+  Persistence,
+  PersistenceInfo,
+  ReloadOptions,
+  SnapshotTransfer,
+} from '../core/port/persistence.ts';
 import { AOF_OFF_INFO } from './aof/aof-info.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
 import { findOutdatedAof } from './aof/outdated-aof.ts';
 import type { Disk } from './disk/disk.ts';
 import {
   AOF_NOT_LOADED,
-  CLOSED,
-  EVICTED,
-  FAILED,
-  IN_MEMORY,
-  IN_PROGRESS,
-  misconfOf,
-  NOT_LOADED,
-  NOT_SAVED,
-  REWRITING,
+  AOF_REWRITE_IN_PROGRESS,
+  DIRECTORY_LOCK_LOST,
+  ENGINE_CLOSED,
+  misconfError,
+  NO_DATA_DIRECTORY,
+  RDB_NOT_LOADED,
+  SAVE_FAILED,
+  SAVE_IN_PROGRESS,
+  SNAPSHOT_FAILED_AOF_STAYS_ON,
 } from './error-replies.ts';
 import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
 import { deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
-import { LoadProgress } from './load/load-progress.ts';
+import { LoadProgressLogger } from './load/load-progress.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeEviction } from './lock/owned-disk.ts';
 import { writeRdbSync } from './snapshot/dataset-writer.ts';
 import { type RunningSnapshot, SnapshotWriter } from './snapshot/snapshot-writer.ts';
-import { dialectFor } from './value/rdb-version.ts';
+import { dialectForReplica } from './value/rdb-version.ts';
 
 /** After a failed snapshot, save points wait this long before retrying. */
 const RETRY_SECONDS = 5;
@@ -58,9 +63,9 @@ export class Snapshots implements Persistence {
   readonly #core: Core;
   readonly #options: SnapshotOptions;
   readonly #writer: SnapshotWriter;
-  #isScheduled = false;
+  #isSaveScheduled = false;
   /** Set once `close` has begun the final save. */
-  #isEnding = false;
+  #isClosing = false;
   #isClosed = false;
   /** Set once `close` has reported that the last changes can never be saved in the directory. */
   #hasReportedEviction = false;
@@ -68,7 +73,7 @@ export class Snapshots implements Persistence {
   /** The AOF, which may be on or off. Undefined for an in-memory engine. */
   readonly #aof: AppendOnlyFile | undefined;
   /** The key counts of the last load, for INFO. */
-  loaded = { keysLoaded: 0, keysExpired: 0 };
+  lastLoadCounts = { keysLoaded: 0, keysExpired: 0 };
 
   constructor(core: Core, options: SnapshotOptions) {
     this.#core = core;
@@ -77,7 +82,7 @@ export class Snapshots implements Persistence {
     this.#writer = new SnapshotWriter(core, {
       disk: options.disk,
       log: this.#log,
-      isOwn: (path) => path === this.path,
+      isOwnSnapshotPath: (path) => path === this.path,
       ended: () => this.#updateRequestChecks(),
     });
     const { directory, lock } = options;
@@ -90,13 +95,13 @@ export class Snapshots implements Persistence {
       isEvicted: () => this.#isEvicted,
       disk: options.disk,
       log: this.#log,
-      isSaving: () => this.#writer.running !== undefined,
-      onRefusal: () => this.#updateRequestChecks(),
+      isSaving: () => this.#writer.runningSnapshot !== undefined,
+      onWriteErrorChange: () => this.#updateRequestChecks(),
     });
   }
 
   get lastSaveSeconds(): number {
-    return Math.floor(this.#writer.lastSaveMs / 1000);
+    return Math.floor(this.#writer.lastSaveAtMs / 1000);
   }
 
   /** The path of the snapshot file, or undefined for an in-memory engine. */
@@ -121,25 +126,26 @@ export class Snapshots implements Persistence {
     core.executor.checkRequestsFor('loading', true);
     try {
       await onLoading();
-      for (const path of [this.path, log?.manifestPath]) if (path !== undefined) await lock?.adopt(path);
-      const loadProgress = new LoadProgress(core.world, this.#log);
+      for (const path of [this.path, log?.manifestPath])
+        if (path !== undefined) await lock?.prepareToRead(path);
+      const loadProgress = new LoadProgressLogger(core.world, this.#log);
       const reading = {
         ...options,
-        onProgress: (progress: Parameters<LoadProgress['progress']>[0]) => {
-          loadProgress.progress(progress);
+        onProgress: (progress: Parameters<LoadProgressLogger['logProgress']>[0]) => {
+          loadProgress.logProgress(progress);
           options.onProgress?.(progress);
         },
       };
       const outdated = await findOutdatedAof(this.#options, this.path, core.config);
       const report = outdated === undefined ? await log?.load(reading) : undefined;
       const loaded = report ?? (await this.#loadSnapshot(reading));
-      loadProgress.end(report === undefined ? 'disk' : 'append only file');
+      loadProgress.logFinished(report === undefined ? 'disk' : 'append only file');
       if (loaded !== undefined) {
-        this.loaded = loaded;
+        this.lastLoadCounts = loaded;
         for (const loss of describeDroppedData(loaded)) this.#log(loss, 'warning');
         deliverReport(core, loaded, options);
       }
-      await outdated?.setAside();
+      await outdated?.renameAsOutdated();
       core.config.appendonly = appendonly ?? (outdated ?? report) !== undefined;
       if (core.config.appendonly) await log?.start(report, { isTakeover: lock?.isTakeover });
       else if (report !== undefined) this.#turnOffAof();
@@ -154,21 +160,21 @@ export class Snapshots implements Persistence {
   }
 
   save(): void {
-    if (this.path === undefined) throw IN_MEMORY;
-    if (this.#writer.running !== undefined) throw IN_PROGRESS;
-    if (!this.#writer.saveNow(this.path)) throw FAILED;
+    if (this.path === undefined) throw NO_DATA_DIRECTORY;
+    if (this.#writer.runningSnapshot !== undefined) throw SAVE_IN_PROGRESS;
+    if (!this.#writer.saveSync(this.path)) throw SAVE_FAILED;
   }
 
   saveInBackground({
     schedules,
     isPatient = false,
   }: Parameters<Persistence['saveInBackground']>[0]): 'started' | 'scheduled' {
-    if (this.path === undefined) throw IN_MEMORY;
-    if (this.#writer.running !== undefined) throw IN_PROGRESS;
+    if (this.path === undefined) throw NO_DATA_DIRECTORY;
+    if (this.#writer.runningSnapshot !== undefined) throw SAVE_IN_PROGRESS;
     const isRewriting = this.#aof?.isRewriting === true;
-    if (isRewriting && !isPatient && !schedules) throw REWRITING;
+    if (isRewriting && !isPatient && !schedules) throw AOF_REWRITE_IN_PROGRESS;
     if (schedules || isRewriting) {
-      this.#isScheduled = true;
+      this.#isSaveScheduled = true;
       this.#core.cron.isAsleep = true;
       return 'scheduled';
     }
@@ -177,10 +183,10 @@ export class Snapshots implements Persistence {
   }
 
   cancelSave(): ReturnType<Persistence['cancelSave']> {
-    const isRunning = this.#writer.running !== undefined;
-    if (!isRunning && !this.#isScheduled) return undefined;
+    const isRunning = this.#writer.runningSnapshot !== undefined;
+    if (!isRunning && !this.#isSaveScheduled) return undefined;
     if (isRunning) this.#writer.abort();
-    else this.#isScheduled = false;
+    else this.#isSaveScheduled = false;
     return isRunning ? 'ended' : 'unscheduled';
   }
 
@@ -190,15 +196,15 @@ export class Snapshots implements Persistence {
 
   toggleAof(isOn: boolean): void {
     const log = this.#aof;
-    if (log === undefined && isOn) throw IN_MEMORY;
+    if (log === undefined && isOn) throw NO_DATA_DIRECTORY;
     if (log === undefined || isOn === log.isOn) return;
     if (isOn) log.turnOn();
     else this.#turnOffAof();
   }
 
   dataReplaced(): void {
-    this.#aof?.dataReplaced();
-    this.#isScheduled ||= this.#savePoints().length > 0;
+    this.#aof?.onDataReplaced();
+    this.#isSaveScheduled ||= this.#savePoints().length > 0;
     this.#core.cron.isAsleep = true;
   }
 
@@ -206,26 +212,26 @@ export class Snapshots implements Persistence {
   async saveTo(path: string): Promise<void> {
     while (this.#isBackgroundWriteRunning) await this.#waitForBackgroundWrite();
     const running = this.#startSave(path);
-    if (!(await running.over))
-      throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.failure;
+    if (!(await running.done))
+      throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.lastError;
   }
 
-  async transfer({ begin, take, valkeyVersion }: Transfer): Promise<void> {
+  async transfer({ begin, take, valkeyVersion }: SnapshotTransfer): Promise<void> {
     const { slices } = this.#core.executor;
     while (this.#isBackgroundWriteRunning || slices.isActive)
       await (slices.isActive
         ? new Promise<void>((resolve) => slices.whenFree(resolve))
         : this.#waitForBackgroundWrite());
     begin();
-    const running = this.#writer.begin({ dialect: dialectFor(this.#core, valkeyVersion) });
+    const running = this.#writer.beginSnapshot({ dialect: dialectForReplica(this.#core, valkeyVersion) });
     const handOut = async (): Promise<void> => {
       for (let chunk = running.writer.next(); chunk !== undefined; chunk = running.writer.next()) {
         await take(chunk);
         if (running.isAborted) throw new Error('the snapshot was aborted');
       }
     };
-    const end = handOut().finally(() => this.#writer.leave(running));
-    running.over = end.then(
+    const end = handOut().finally(() => this.#writer.endSnapshot(running));
+    running.done = end.then(
       () => true,
       () => false,
     );
@@ -237,30 +243,30 @@ export class Snapshots implements Persistence {
     const { path } = this;
     const loader = new DatasetLoader(this.#core);
     if (path === undefined) {
-      if (options.skipsSave) throw NOT_LOADED;
+      if (options.skipsSave) throw RDB_NOT_LOADED;
       readRdbBytesSync(writeRdbSync(this.#core), loader);
     } else {
-      if (!options.skipsSave && !this.#writer.saveNow(path)) throw FAILED;
+      if (!options.skipsSave && !this.#writer.saveSync(path)) throw SAVE_FAILED;
       try {
         readRdbFileSync(path, loader);
       } catch (error) {
         this.#log((error as Error).message, 'warning');
-        throw NOT_LOADED;
+        throw RDB_NOT_LOADED;
       }
     }
-    if (options.keepsData && !options.merges && loader.isOverlapping) throw NOT_LOADED;
-    this.loaded = loader.finish({ keepsData: options.keepsData });
+    if (options.keepsData && !options.merges && loader.hasKeyConflicts) throw RDB_NOT_LOADED;
+    this.lastLoadCounts = loader.finish({ keepsData: options.keepsData });
     // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
-    if (!options.skipsSave && this.loaded.keysExpired === 0) return;
+    if (!options.skipsSave && this.lastLoadCounts.keysExpired === 0) return;
     this.dataReplaced();
     this.#core.replication.used?.dataReplaced();
   }
 
   reloadAof(): void {
-    if (this.#aof === undefined) throw IN_MEMORY;
+    if (this.#aof === undefined) throw NO_DATA_DIRECTORY;
     this.#writer.abort();
     try {
-      this.loaded = this.#aof.reload();
+      this.lastLoadCounts = this.#aof.reload();
     } catch (error) {
       if (error instanceof ErrorReply) throw error;
       this.#log((error as Error).message, 'warning');
@@ -281,12 +287,12 @@ export class Snapshots implements Persistence {
     if (wanted === undefined && !this.#savesAtShutdown) return true;
     if (wanted === undefined && !this.#hasChanged && existsSync(path)) return true;
     this.#log('Saving the final RDB snapshot before exiting.');
-    return this.#writer.saveNow(path);
+    return this.#writer.saveSync(path);
   }
 
   flushed(): void {
     this.#writer.abort();
-    if (this.path !== undefined && this.#savePoints().length > 0) this.#writer.saveNow(this.path);
+    if (this.path !== undefined && this.#savePoints().length > 0) this.#writer.saveSync(this.path);
   }
 
   tick(): number | undefined {
@@ -294,7 +300,7 @@ export class Snapshots implements Persistence {
     this.#aof?.tick();
     if (this.#isBackgroundWriteRunning) return undefined;
     const nowMs = this.#core.world.nowMs();
-    const nextMs = this.#isScheduled ? nowMs : this.#nextSaveMs();
+    const nextMs = this.#isSaveScheduled ? nowMs : this.#nextSaveMs();
     if (nextMs === undefined || nextMs > nowMs) return nextMs;
     this.#log(`${this.#core.stats.unsavedChanges} changes since the last save. Saving...`);
     this.#startSave(this.path);
@@ -304,10 +310,10 @@ export class Snapshots implements Persistence {
   refusalOf(command: Command): ErrorReply | undefined {
     const isWrite = (command.mask & FLAGS.write) !== 0;
     if (!isWrite && command.name !== 'ping') return undefined;
-    if (this.#isEnding) return isWrite ? CLOSED : undefined;
-    if (this.#isEvicted) return EVICTED;
+    if (this.#isClosing) return isWrite ? ENGINE_CLOSED : undefined;
+    if (this.#isEvicted) return DIRECTORY_LOCK_LOST;
     const isStopped = this.#writer.hasFailed && this.#core.config['stop-writes-on-bgsave-error'];
-    return isStopped && this.#savePoints().length > 0 ? misconfOf(this.#core) : this.#aof?.refusal;
+    return isStopped && this.#savePoints().length > 0 ? misconfError(this.#core) : this.#aof?.writeError;
   }
 
   facts(): PersistenceInfo {
@@ -317,11 +323,11 @@ export class Snapshots implements Persistence {
       current_cow_peak: 0,
       current_cow_size: 0,
       current_cow_size_age: 0,
-      ...this.#writer.facts(),
+      ...this.#writer.infoFields(),
       rdb_last_cow_size: 0,
-      rdb_last_load_keys_expired: this.loaded.keysExpired,
-      rdb_last_load_keys_loaded: this.loaded.keysLoaded,
-      ...(this.#aof?.facts() ?? AOF_OFF_INFO),
+      rdb_last_load_keys_expired: this.lastLoadCounts.keysExpired,
+      rdb_last_load_keys_loaded: this.lastLoadCounts.keysLoaded,
+      ...(this.#aof?.infoFields() ?? AOF_OFF_INFO),
     };
   }
 
@@ -330,7 +336,7 @@ export class Snapshots implements Persistence {
    * @throws Error if the data couldn't be saved, after which it can be called again
    */
   async close(): Promise<void> {
-    this.#isEnding = this.path !== undefined;
+    this.#isClosing = this.path !== undefined;
     this.#updateRequestChecks();
     const log = this.#aof;
     if (this.#isEvicted) return this.#closeEvicted();
@@ -379,14 +385,14 @@ export class Snapshots implements Persistence {
     const { keyspace, executor } = this.#core;
     if (this.#isClosed || keyspace.isLoading || path === undefined) return undefined;
     if (this.#isEvicted && !this.#hasUnsavedWrites) return undefined;
-    const log = this.#aof?.isWhole === true ? this.#aof : undefined;
+    const log = this.#aof?.isComplete === true ? this.#aof : undefined;
     const isKept = log === undefined ? !this.#hasChanged || !this.#savesAtShutdown : log.retryPendingWrites();
     if (isKept) return undefined;
     const { isActive } = executor.slices;
-    if (log === undefined && !isActive && (this.#writer.saveNow(path) || this.#isDirectoryGone()))
+    if (log === undefined && !isActive && (this.#writer.saveSync(path) || this.#isDirectoryGone()))
       return undefined;
-    const reason = isActive ? 'a script was running' : (this.#writer.failure as Error).message;
-    return `the last changes are not saved in ${this.#options.directory}: ${log?.refusal?.text ?? reason}`;
+    const reason = isActive ? 'a script was running' : (this.#writer.lastError as Error).message;
+    return `the last changes are not saved in ${this.#options.directory}: ${log?.writeError?.text ?? reason}`;
   }
 
   async #loadSnapshot(options: LoadOptions): Promise<LoadReport | undefined> {
@@ -395,13 +401,13 @@ export class Snapshots implements Persistence {
   }
 
   #startSave(path: string): RunningSnapshot {
-    this.#isScheduled = false;
-    return this.#writer.start(path);
+    this.#isSaveScheduled = false;
+    return this.#writer.saveInBackground(path);
   }
 
   /** Whether a background snapshot or AOF rewrite is running. Only one can run at a time. */
   get #isBackgroundWriteRunning(): boolean {
-    return this.#writer.running !== undefined || this.#aof?.isRewriting === true;
+    return this.#writer.runningSnapshot !== undefined || this.#aof?.isRewriting === true;
   }
 
   get #isEvicted(): boolean {
@@ -410,12 +416,12 @@ export class Snapshots implements Persistence {
 
   /** Whether the directory lacks acknowledged writes that a shutdown would have saved. */
   get #hasUnsavedWrites(): boolean {
-    return this.#aof?.isWhole !== true && this.#hasChanged && this.#savesAtShutdown;
+    return this.#aof?.isComplete !== true && this.#hasChanged && this.#savesAtShutdown;
   }
 
   /** Whether there are changes since the last snapshot. */
   get #hasChanged(): boolean {
-    return this.#core.stats.unsavedChanges > 0 || this.#isScheduled;
+    return this.#core.stats.unsavedChanges > 0 || this.#isSaveScheduled;
   }
 
   /**
@@ -424,19 +430,19 @@ export class Snapshots implements Persistence {
    */
   get #savesAtShutdown(): boolean {
     const log = this.#aof;
-    return this.#savePoints().length > 0 || (log?.isOn === true && !log.isWhole);
+    return this.#savePoints().length > 0 || (log?.isOn === true && !log.isComplete);
   }
 
   async #saveFinalSnapshot(): Promise<void> {
     const { path } = this;
     if (path === undefined || !this.#savesAtShutdown) return;
-    while (this.#writer.running !== undefined) await this.#writer.running.over;
+    while (this.#writer.runningSnapshot !== undefined) await this.#writer.runningSnapshot.done;
     if (!this.#hasChanged) return;
     const running = this.#startSave(path);
-    if ((await running.over) || running.isAborted || this.#aof?.isWhole === true) return;
+    if ((await running.done) || running.isAborted || this.#aof?.isComplete === true) return;
     if (this.#isDirectoryGone()) return;
-    this.#isScheduled = true;
-    throw this.#writer.failure;
+    this.#isSaveScheduled = true;
+    throw this.#writer.lastError;
   }
 
   /**
@@ -457,7 +463,7 @@ export class Snapshots implements Persistence {
   /** Writes and syncs the AOF. Returns false on failure. */
   #flushAof(): boolean {
     const log = this.#aof;
-    if (log?.isWhole !== true) return true;
+    if (log?.isComplete !== true) return true;
     this.#log('Calling fsync() on the AOF file.');
     try {
       log.flush();
@@ -469,7 +475,7 @@ export class Snapshots implements Persistence {
   }
 
   async #waitForBackgroundWrite(): Promise<void> {
-    await Promise.all([this.#writer.running?.over, this.#aof?.endOfRewrite]);
+    await Promise.all([this.#writer.runningSnapshot?.done, this.#aof?.rewriteDone]);
   }
 
   /**
@@ -479,13 +485,13 @@ export class Snapshots implements Persistence {
   #turnOffAof(): void {
     const log = this.#aof;
     if (log === undefined || this.path === undefined) return;
-    log.checkFree();
-    if (!this.#writer.saveNow(this.path)) throw NOT_SAVED;
+    log.assertNotRewriting();
+    if (!this.#writer.saveSync(this.path)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
     log.turnOff();
   }
 
   #updateRequestChecks(): void {
-    const isObstructed = this.#isEnding || this.#writer.hasFailed || this.#aof?.refusal !== undefined;
+    const isObstructed = this.#isClosing || this.#writer.hasFailed || this.#aof?.writeError !== undefined;
     // An owner can be evicted at any time, so all of its requests are checked.
     this.#core.executor.checkRequestsFor('persistence', isObstructed || this.#options.lock !== undefined);
   }
@@ -497,10 +503,10 @@ export class Snapshots implements Persistence {
   #nextSaveMs(): number | undefined {
     const { unsavedChanges } = this.#core.stats;
     const firstMs = nextSaveDueMs(this.#savePoints(), {
-      lastSaveMs: this.#writer.lastSaveMs,
+      lastSaveMs: this.#writer.lastSaveAtMs,
       unsavedChanges,
     });
     if (firstMs === undefined || !this.#writer.hasFailed) return firstMs;
-    return Math.max(firstMs, this.#writer.lastTryMs + RETRY_SECONDS * 1000);
+    return Math.max(firstMs, this.#writer.lastAttemptAtMs + RETRY_SECONDS * 1000);
   }
 }

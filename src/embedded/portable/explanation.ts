@@ -1,7 +1,7 @@
 /** The description and the suggested fix for each portability rule. */
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { hashTagOf } from '../../base/cluster/hash-slot.ts';
-import type { Rule } from './target/row.ts';
+import type { PortabilityRule } from './target/row.ts';
 
 interface Advice {
   readonly problem: string;
@@ -24,7 +24,7 @@ const OTHER_DATABASE_ADVICE: Advice = {
   fix: 'use database 0, and separate your data with a key prefix',
 };
 
-const ADVICE: Readonly<Record<Rule, Advice>> = {
+const ADVICE_BY_RULE: Readonly<Record<PortabilityRule, Advice>> = {
   'keyless-call': {
     problem: 'the script is called without keys',
     fix: 'pass at least one key; any name will do if the script uses none',
@@ -69,26 +69,26 @@ const ADVICE: Readonly<Record<Rule, Advice>> = {
   flag: { problem: 'some servers do not support every flag in the #!lua line' },
 };
 
-export const RULES = Object.keys(ADVICE) as readonly Rule[];
+export const RULES = Object.keys(ADVICE_BY_RULE) as readonly PortabilityRule[];
 
-export function problemOf(rule: Rule): string {
-  return ADVICE[rule].problem;
+export function describeRuleProblem(rule: PortabilityRule): string {
+  return ADVICE_BY_RULE[rule].problem;
 }
 
 /**
  * Returns the suggested fix for a rule, or undefined if there is no general one. If the fix is to add a hash tag, it
  * includes an example that is built from `keys`.
  */
-export function suggestFix(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
-  const { fix, suggestsHashTag } = ADVICE[rule];
-  const example = suggestsHashTag ? taggedNames(keys) : undefined;
+export function suggestFix(rule: PortabilityRule, keys: readonly ByteString[] = []): string | undefined {
+  const { fix, suggestsHashTag } = ADVICE_BY_RULE[rule];
+  const example = suggestsHashTag ? suggestHashTaggedNames(keys) : undefined;
   return example === undefined ? fix : `${fix}, as in ${example}`;
 }
 
 /**
  * Suggests names such as `{user:1}` and `{user:1}:refill` for two keys that share a prefix and have no hash tags yet.
  */
-function taggedNames([first, second]: readonly ByteString[]): string | undefined {
+function suggestHashTaggedNames([first, second]: readonly ByteString[]): string | undefined {
   if (first === undefined || second === undefined) return undefined;
   const [one, other] = [toText(first), toText(second)];
   if (hashTagOf(one) !== undefined || hashTagOf(other) !== undefined) return undefined;

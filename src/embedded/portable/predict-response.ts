@@ -1,28 +1,32 @@
 /** Decides how a target would respond to a script call or to one of its commands. */
 import { type ByteString, toText } from '../../base/bytes.ts';
-import type { Fact, Rule, Source, Target, Verdict } from './target/row.ts';
+import type { Evidence, PortabilityRule, Target, TargetBehaviour, Verdict } from './target/row.ts';
 import { allowsAllKeys, commandRestriction, flagRestriction } from './target/target.ts';
 import type { TriggeredRule } from './triggered-rules.ts';
 
 export interface Prediction {
   readonly verdict: Verdict;
   /** The rule that was broken. Undefined if the verdict is `ok`. */
-  readonly rule?: Rule;
+  readonly rule?: PortabilityRule;
   readonly reply?: string | undefined;
   readonly note?: string | undefined;
-  readonly source?: Source | undefined;
+  readonly source?: Evidence | undefined;
 }
 
 /** The verdicts from best to worst. */
-const SEVERITY: readonly Verdict[] = ['ok', 'unknown', 'differs', 'some-nodes', 'fails'];
+const VERDICTS_BY_SEVERITY: readonly Verdict[] = ['ok', 'unknown', 'differs', 'some-nodes', 'fails'];
 
 const OK_PREDICTION: Prediction = { verdict: 'ok' };
 
 /** The rules that Dragonfly's `allow-undeclared-keys` flag turns off. */
-const UNDECLARED_KEY_RULES = new Set<Rule>(['undeclared-key', 'foreign-key', 'foreign-key-of-strict']);
+const UNDECLARED_KEY_RULES = new Set<PortabilityRule>([
+  'undeclared-key',
+  'foreign-key',
+  'foreign-key-of-strict',
+]);
 
 export function worstOf<Item extends { readonly verdict: Verdict }>(all: readonly Item[]): Item | undefined {
-  const severityOf = ({ verdict }: Item): number => SEVERITY.indexOf(verdict);
+  const severityOf = ({ verdict }: Item): number => VERDICTS_BY_SEVERITY.indexOf(verdict);
   return all.reduce<Item | undefined>(
     (worst, each) => (worst === undefined || severityOf(each) > severityOf(worst) ? each : worst),
     undefined,
@@ -70,7 +74,12 @@ export function predictResponse(
   };
 }
 
-function predictionFor(target: Target, rule: Rule, fact: Fact | undefined, key?: ByteString): Prediction {
+function predictionFor(
+  target: Target,
+  rule: PortabilityRule,
+  fact: TargetBehaviour | undefined,
+  key?: ByteString,
+): Prediction {
   if (fact === undefined) return OK_PREDICTION;
   const reply = key === undefined ? fact.reply : fact.reply?.replaceAll('<key>', () => toText(key));
   return { source: target.source, ...fact, rule, reply };

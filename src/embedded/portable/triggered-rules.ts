@@ -5,7 +5,7 @@ import { slotOfPattern } from '../../base/cluster/pattern-slot.ts';
 import type { Command } from '../core/command/command.ts';
 import { keyPositions } from '../core/command/key-spec.ts';
 import { resolveSubcommand } from '../core/command/request.ts';
-import type { Rule } from './target/row.ts';
+import type { PortabilityRule } from './target/row.ts';
 
 /** How a script was called. */
 export interface ScriptCall {
@@ -23,7 +23,7 @@ export interface ScriptCall {
  * Reads the flags from a first line such as `#!lua flags=no-writes`, or Dragonfly's `--!df
  * flags=allow-undeclared-keys`.
  */
-export function flagsIn(source: ByteString): readonly string[] {
+export function parseScriptFlags(source: ByteString): readonly string[] {
   const flags = /^(?:#!lua\b.*?\s|\s*--!df )flags=(\S*)/.exec(source)?.[1] ?? '';
   return flags.split(/[,;]/).filter((flag) => flag !== '');
 }
@@ -50,7 +50,7 @@ export function hasOneKey(command: Command | undefined): boolean {
 }
 
 export interface TriggeredRule {
-  readonly rule: Rule;
+  readonly rule: PortabilityRule;
   /** The key that triggered the rule. */
   readonly key?: ByteString | undefined;
 }
@@ -59,7 +59,7 @@ const WHOLE_KEYSPACE_COMMANDS = new Set(['keys', 'scan', 'dbsize', 'randomkey', 
 
 /** Returns the rules that a script call triggers before any of its code runs. */
 export function rulesTriggeredByCall({ declared, isFunction, hasShebang }: ScriptCall): TriggeredRule[] {
-  const rules: readonly (readonly [Rule, boolean])[] = [
+  const rules: readonly (readonly [PortabilityRule, boolean])[] = [
     ['function', isFunction === true],
     ['shebang', hasShebang === true],
     ['keyless-call', declared.length === 0],
@@ -88,7 +88,7 @@ export function rulesTriggeredByCommand(call: ScriptCall, { argv, keys }: Comman
   return touched;
 }
 
-function ruleOfKey(call: ScriptCall, key: ByteString): Rule {
+function ruleOfKey(call: ScriptCall, key: ByteString): PortabilityRule {
   const { declared, flags = [] } = call;
   if (declared.includes(key)) return 'declared-key';
   const slot = hashSlotOf(key);

@@ -8,7 +8,7 @@
 const POLYNOMIAL_HIGH = 0x95ac9329;
 const POLYNOMIAL_LOW = 0xac4bc9b5;
 /** How many bytes are processed at a time. */
-const SLICE = 4;
+const SLICE_BYTES = 4;
 
 /**
  * The lookup tables for slicing-by-4: 256 entries for each byte position in a slice, starting with the last position.
@@ -21,8 +21,8 @@ interface Tables {
 const TABLES = makeTables();
 
 function makeTables(): Tables {
-  const high = new Int32Array(256 * SLICE);
-  const low = new Int32Array(256 * SLICE);
+  const high = new Int32Array(256 * SLICE_BYTES);
+  const low = new Int32Array(256 * SLICE_BYTES);
   for (let byte = 0; byte < 256; byte++) {
     let sumHigh = 0;
     let sumLow = byte;
@@ -37,7 +37,7 @@ function makeTables(): Tables {
     high[byte] = sumHigh;
     low[byte] = sumLow;
   }
-  for (let at = 256; at < 256 * SLICE; at++) {
+  for (let at = 256; at < 256 * SLICE_BYTES; at++) {
     const before = at - 256;
     const byte = (low[before] as number) & 0xff;
     low[at] = (((low[before] as number) >>> 8) | ((high[before] as number) << 24)) ^ (low[byte] as number);
@@ -53,11 +53,11 @@ export class Crc64 {
 
   update(bytes: Uint8Array): this {
     const { high: addHigh, low: addLow } = TABLES;
-    const whole = bytes.length - (bytes.length % SLICE);
+    const whole = bytes.length - (bytes.length % SLICE_BYTES);
     let high = this.#high;
     let low = this.#low;
     let at = 0;
-    for (; at < whole; at += SLICE) {
+    for (; at < whole; at += SLICE_BYTES) {
       const first = (low ^ (bytes[at] as number)) & 0xff;
       const second = ((low >>> 8) ^ (bytes[at + 1] as number)) & 0xff;
       const third = ((low >>> 16) ^ (bytes[at + 2] as number)) & 0xff;

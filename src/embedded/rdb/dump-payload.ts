@@ -4,54 +4,57 @@
  */
 import { type ByteString, bytes, toBuffer } from '../../base/bytes.ts';
 import { Crc64 } from './crc64.ts';
-import { TYPE } from './rdb-format.ts';
+import { RDB_TYPE } from './rdb-format.ts';
 import { magicWordOf, type RdbDialect, REDIS_7_0, REDIS_8_8 } from './rdb-version.ts';
 
-const VERSION_LENGTH = 2;
+const VERSION_BYTES = 2;
 /** The size of the version and the checksum together, in bytes. */
-export const FOOTER_LENGTH = VERSION_LENGTH + 8;
+export const FOOTER_LENGTH = VERSION_BYTES + 8;
 
 /**
  * The types that Redis 7.0 doesn't know, and that therefore need a newer version number: hashes with field TTLs, and
  * vector sets.
  */
 const NEWER_TYPES: ReadonlySet<number | undefined> = new Set([
-  TYPE.hashExpiring,
-  TYPE.hashListpackExpiring,
-  TYPE.module,
+  RDB_TYPE.hashExpiring,
+  RDB_TYPE.hashListpackExpiring,
+  RDB_TYPE.module,
 ]);
 
 /** Appends the version and checksum to the content. */
-export function sealPayload(content: Uint8Array, dialect = REDIS_7_0): ByteString {
+export function appendPayloadFooter(content: Uint8Array, dialect = REDIS_7_0): ByteString {
   const { length } = content;
   const sealed = Buffer.allocUnsafe(length + FOOTER_LENGTH);
   sealed.set(content);
   sealed.writeUInt16LE(versionFor(content[0], dialect), length);
-  const end = length + VERSION_LENGTH;
+  const end = length + VERSION_BYTES;
   sealed.set(new Crc64().update(sealed.subarray(0, end)).digest(), end);
   return bytes(sealed.latin1Slice());
 }
 
 function versionFor(type: number | undefined, dialect: RdbDialect): number {
-  if (type === TYPE.stream5) return Math.max(dialect.version, REDIS_8_8.version);
+  if (type === RDB_TYPE.stream5) return Math.max(dialect.version, REDIS_8_8.version);
   return NEWER_TYPES.has(type) ? dialect.versionWithExpiry : dialect.version;
 }
 
-export interface OpenPayload {
+export interface VerifiedPayload {
   /** The payload's bytes, including the footer. */
   readonly content: Buffer;
   readonly isValkey: boolean;
 }
 
 /** Verifies a payload's footer. Returns undefined if the version is too new or the checksum is wrong. */
-export function openPayload(payload: ByteString, { takes }: RdbDialect = REDIS_7_0): OpenPayload | undefined {
+export function verifyPayload(
+  payload: ByteString,
+  { maxRestoreVersions }: RdbDialect = REDIS_7_0,
+): VerifiedPayload | undefined {
   if (payload.length < FOOTER_LENGTH) return undefined;
   const content = toBuffer(payload);
   const end = content.length - FOOTER_LENGTH;
   const version = content.readUInt16LE(end);
   const magicWord = magicWordOf(version);
-  if (version > takes[magicWord]) return undefined;
-  const digest = new Crc64().update(content.subarray(0, end + VERSION_LENGTH)).digest();
-  const isIntact = digest.equals(content.subarray(end + VERSION_LENGTH));
+  if (version > maxRestoreVersions[magicWord]) return undefined;
+  const digest = new Crc64().update(content.subarray(0, end + VERSION_BYTES)).digest();
+  const isIntact = digest.equals(content.subarray(end + VERSION_BYTES));
   return isIntact ? { content, isValkey: magicWord === 'VALKEY' } : undefined;
 }

@@ -13,20 +13,20 @@ const MAX_LITERALS = 2 ** 5;
 const MAX_DISTANCE = 2 ** 13;
 const MAX_MATCH = 2 ** 8 + 2 ** 3;
 /** References whose length minus 2 is at least this have an additional byte for the length. */
-const LONG_REFERENCE = 7;
+const LONG_REFERENCE_LENGTH = 7;
 /**
  * Limits that reproduce LibLZF's match lengths exactly. A match normally stops two bytes before the end of the input.
  * But if there is room for at least 17 bytes, LibLZF's unrolled loop matches up to 19 bytes without checking that
  * limit.
  */
-const UNTOUCHED_TAIL = 2;
-const UNCHECKED_FROM = 17;
-const UNCHECKED_MATCH = 19;
+const UNMATCHED_TAIL_BYTES = 2;
+const UNROLLED_MATCH_THRESHOLD = 17;
+const UNROLLED_MATCH_LENGTH = 19;
 /**
  * The maximum ratio of uncompressed to compressed size. It is reached by the longest match, which is encoded in three
  * bytes.
  */
-export const MAX_EXPANSION = MAX_MATCH / 3;
+export const MAX_EXPANSION_RATIO = MAX_MATCH / 3;
 /** Positions are stored as 32-bit integers, so the table is cleared before they would overflow. */
 const MAX_POSITION = 2 ** 31 - 1;
 
@@ -49,7 +49,7 @@ export class LzfCompressor {
    */
   readonly #table = new Int32Array(TABLE_MASK + 1);
   /** The position where the current input begins. */
-  #base = 0;
+  #inputStartPosition = 0;
 
   /** The reusable output buffer. */
   #output = new Uint8Array(0);
@@ -60,13 +60,13 @@ export class LzfCompressor {
    */
   compress(input: Uint8Array, limit: number): Uint8Array | undefined {
     if (input.length === 0 || limit <= 0) return undefined;
-    if (this.#base + input.length >= MAX_POSITION) {
+    if (this.#inputStartPosition + input.length >= MAX_POSITION) {
       this.#table.fill(0);
-      this.#base = 0;
+      this.#inputStartPosition = 0;
     }
     const output = this.#outputFor(limit);
-    const size = compressInto(output, limit, input, { table: this.#table, base: this.#base });
-    this.#base += input.length;
+    const size = compressInto(output, limit, input, { table: this.#table, base: this.#inputStartPosition });
+    this.#inputStartPosition += input.length;
     return size === 0 ? undefined : output.subarray(0, size);
   }
 
@@ -94,7 +94,7 @@ function compressInto(
   input: Uint8Array,
   { table, base }: MatchTable,
 ): number {
-  const last = input.length - UNTOUCHED_TAIL;
+  const last = input.length - UNMATCHED_TAIL_BYTES;
   let run = 0;
   let to = 1;
   let at = 0;
@@ -107,11 +107,11 @@ function compressInto(
       if (to >= limit) return 0;
       output[to++] = input[at++] as number;
       if (to - run <= MAX_LITERALS) continue;
-      run = endRun(output, run, to);
+      run = endLiteralRun(output, run, to);
       to = run + 1;
       continue;
     }
-    const end = endRun(output, run, to);
+    const end = endLiteralRun(output, run, to);
     if (end + 4 >= limit) return 0;
     run = writeReference(output, end, { distance: at - candidate, length });
     to = run + 1;
@@ -124,10 +124,10 @@ function compressInto(
   for (; at < input.length; at++) {
     output[to++] = input[at] as number;
     if (to - run <= MAX_LITERALS) continue;
-    run = endRun(output, run, to);
+    run = endLiteralRun(output, run, to);
     to = run + 1;
   }
-  return endRun(output, run, to);
+  return endLiteralRun(output, run, to);
 }
 
 /** Hashes the three bytes at a position to a table slot. */
@@ -143,8 +143,8 @@ function slotOf(input: Uint8Array, at: number): number {
 function matchLength(input: Uint8Array, candidate: number, at: number): number {
   if (at - candidate > MAX_DISTANCE) return 0;
   for (let i = 0; i < 3; i++) if (input[candidate + i] !== input[at + i]) return 0;
-  const room = Math.min(input.length - at - UNTOUCHED_TAIL, MAX_MATCH);
-  const max = room >= UNCHECKED_FROM ? Math.max(room, UNCHECKED_MATCH) : room;
+  const room = Math.min(input.length - at - UNMATCHED_TAIL_BYTES, MAX_MATCH);
+  const max = room >= UNROLLED_MATCH_THRESHOLD ? Math.max(room, UNROLLED_MATCH_LENGTH) : room;
   let length = 3;
   while (length < max && input[candidate + length] === input[at + length]) length++;
   return length;
@@ -154,26 +154,26 @@ function matchLength(input: Uint8Array, candidate: number, at: number): number {
  * Closes a run of literals by writing its length at `start`, and returns the position of the next item. An empty run is
  * dropped.
  */
-function endRun(output: Uint8Array, start: number, end: number): number {
+function endLiteralRun(output: Uint8Array, start: number, end: number): number {
   if (end === start + 1) return start;
   output[start] = end - start - 2;
   return end;
 }
 
-interface Reference {
+interface BackReference {
   readonly distance: number;
   readonly length: number;
 }
 
 /** Writes a back-reference and returns the position after it. */
-function writeReference(output: Uint8Array, start: number, { distance, length }: Reference): number {
+function writeReference(output: Uint8Array, start: number, { distance, length }: BackReference): number {
   const code = length - 2;
   const upper = (distance - 1) >> 8;
   let at = start;
-  if (code < LONG_REFERENCE) output[at++] = upper + (code << 5);
+  if (code < LONG_REFERENCE_LENGTH) output[at++] = upper + (code << 5);
   else {
-    output[at++] = upper + (LONG_REFERENCE << 5);
-    output[at++] = code - LONG_REFERENCE;
+    output[at++] = upper + (LONG_REFERENCE_LENGTH << 5);
+    output[at++] = code - LONG_REFERENCE_LENGTH;
   }
   output[at++] = (distance - 1) & 0xff;
   return at;
@@ -196,7 +196,7 @@ export function decompressLzf(input: Uint8Array, length: number): Uint8Array | u
       continue;
     }
     const code = control >> 5;
-    const isLong = code === LONG_REFERENCE;
+    const isLong = code === LONG_REFERENCE_LENGTH;
     if (at + (isLong ? 2 : 1) > input.length) return undefined;
     const count = code + 2 + (isLong ? (input[at++] as number) : 0);
     const from = to - ((control & 0x1f) << 8) - 1 - (input[at++] as number);

@@ -1,8 +1,8 @@
 /** The errors that the RDB reader throws for corrupt or incomplete data. */
 
 /** The data is corrupt, or isn't in RDB format. */
-export class RdbDamage extends Error {
-  override readonly name = 'RdbDamage';
+export class RdbCorruptionError extends Error {
+  override readonly name = 'RdbCorruptionError';
   /** The byte offset in the file at which the problem was found. */
   readonly offset: number;
 
@@ -18,9 +18,9 @@ export class RdbDamage extends Error {
  */
 export class NeedMoreBytes {
   /** The minimum number of bytes that are missing. */
-  readonly missing: number;
+  readonly missingBytes: number;
 
   constructor(missing: number) {
-    this.missing = missing;
+    this.missingBytes = missing;
   }
 }

@@ -6,13 +6,13 @@ export const MAGIC_LENGTH = 9;
  * The newest RDB versions that we know of, by the header's magic word: those of Redis 8.12 and Valkey 9.2. A newer file
  * loads too, unless it contains a type or an opcode that we don't know.
  */
-export const NEWEST_KNOWN = { REDIS: 16, VALKEY: 81 } as const;
+export const NEWEST_KNOWN_VERSIONS = { REDIS: 16, VALKEY: 81 } as const;
 /** Valkey shares Redis's type numbers up to this one, and gives its own meanings to higher ones. */
 export const LAST_SHARED_TYPE = 22;
 /** Types are numbered upwards from 0 and opcodes downwards from 255, so an unknown byte from here on is an opcode. */
 export const FIRST_OPCODE = 0xe0;
 /** Since this version, files end with a checksum. */
-export const CHECKSUM_SINCE = 5;
+export const FIRST_VERSION_WITH_CHECKSUM = 5;
 
 /** The upper two bits of a length's first byte. */
 export const LENGTH_KIND = { six: 0, fourteen: 1, wide: 2, encoded: 3 } as const;
@@ -53,7 +53,7 @@ export const OPCODE = {
 export const OWN_AUX_FIELD = 'tidelock';
 
 /** The type bytes of values. Each identifies a data type and its encoding. */
-export const TYPE = {
+export const RDB_TYPE = {
   string: 0,
   list: 1,
   set: 2,
@@ -96,4 +96,4 @@ export const TYPE = {
 } as const;
 
 /** The container type that precedes each node of a quicklist (value type 18). */
-export const NODE = { plain: 1, packed: 2 } as const;
+export const QUICKLIST_CONTAINER = { plain: 1, packed: 2 } as const;

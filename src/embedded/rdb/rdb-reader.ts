@@ -1,28 +1,28 @@
 /**
- * Reads the primitive encodings of the RDB format from untrusted bytes. Invalid data throws RdbDamage, and a declared
+ * Reads the primitive encodings of the RDB format from untrusted bytes. Invalid data throws RdbCorruptionError, and a declared
  * length never makes it allocate more than the input could contain. Files are read in chunks: if a chunk ends in the
  * middle of a value, it throws Shortage, and the caller retries with more bytes.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
-import { textAt } from '../../base/memory/latin1.ts';
-import { decompressLzf, MAX_EXPANSION } from './lzf.ts';
-import { NeedMoreBytes, RdbDamage } from './rdb-damage.ts';
+import { readLatin1 } from '../../base/memory/latin1.ts';
+import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
+import { NeedMoreBytes, RdbCorruptionError } from './rdb-damage.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 /**
- * For a specially encoded string, `#lengthOrEncoding` returns `ENCODED - encoding`, which is negative and so can't be
+ * For a specially encoded string, `#readLengthOrEncoding` returns `ENCODED - encoding`, which is negative and so can't be
  * mistaken for a length.
  */
-const ENCODED = -1;
+const SPECIAL_ENCODING_BASE = -1;
 
 export class RdbReader {
   #bytes: Buffer;
-  #at = 0;
+  #position = 0;
   #end: number;
   /** Where `#bytes` begins in the file. */
-  #origin = 0;
-  /** Whether this is the last chunk. If so, running out of bytes throws RdbDamage instead of Shortage. */
-  #isLast = true;
+  #bufferFileOffset = 0;
+  /** Whether this is the last chunk. If so, running out of bytes throws RdbCorruptionError instead of Shortage. */
+  #isLastChunk = true;
 
   constructor(content: Buffer) {
     this.#bytes = content;
@@ -31,168 +31,169 @@ export class RdbReader {
 
   /** Switches to the next buffer, which must start at the current position in the file. */
   continueIn(content: Buffer, options: { readonly isLast: boolean }): void {
-    this.#origin += this.#at;
+    this.#bufferFileOffset += this.#position;
     this.#bytes = content;
-    this.#at = 0;
+    this.#position = 0;
     this.#end = content.length;
-    this.#isLast = options.isLast;
+    this.#isLastChunk = options.isLast;
   }
 
   /** How many bytes are unread. */
   get remaining(): number {
-    return this.#end - this.#at;
+    return this.#end - this.#position;
   }
 
   /** The position in the current buffer. */
   get position(): number {
-    return this.#at;
+    return this.#position;
   }
 
   /** Goes back to a position, to read again. */
   set position(at: number) {
-    this.#at = at;
+    this.#position = at;
   }
 
   /** The position in the file. */
-  get offset(): number {
-    return this.#origin + this.#at;
+  get fileOffset(): number {
+    return this.#bufferFileOffset + this.#position;
   }
 
-  byte(): number {
-    if (this.#at >= this.#end) this.#throwIncomplete(1);
-    return this.#bytes[this.#at++] as number;
+  readByte(): number {
+    if (this.#position >= this.#end) this.#throwIncomplete(1);
+    return this.#bytes[this.#position++] as number;
   }
 
-  /** Reads a length-encoded integer. @throws RdbDamage if it is invalid */
-  length(): number {
-    const value = this.#lengthOrEncoding();
-    if (value < 0) throw this.damage('expected a length, but found an encoded string');
+  /** Reads a length-encoded integer. @throws RdbCorruptionError if it is invalid */
+  readLength(): number {
+    const value = this.#readLengthOrEncoding();
+    if (value < 0) throw this.corruptionError('expected a length, but found an encoded string');
     return value;
   }
 
   /**
    * Reads an item count, and checks that the input is long enough for that many items of at least `min` bytes each.
    *
-   * @throws RdbDamage if it isn't, or Shortage if more chunks may follow
+   * @throws RdbCorruptionError if it isn't, or Shortage if more chunks may follow
    */
-  count(min = 1): number {
-    const count = this.length();
+  readCount(min = 1): number {
+    const count = this.readLength();
     if (count * min > this.remaining) this.#throwIncomplete(count * min - this.remaining);
     return count;
   }
 
-  /** Reads a 64-bit length: a number if it is a safe integer, otherwise a bigint. @throws RdbDamage */
-  uint64(): number | bigint {
-    if (this.#at < this.#end && this.#bytes[this.#at] !== LENGTH_64) return this.length();
-    const content = this.raw(9);
+  /** Reads a 64-bit length: a number if it is a safe integer, otherwise a bigint. @throws RdbCorruptionError */
+  readUint64(): number | bigint {
+    if (this.#position < this.#end && this.#bytes[this.#position] !== LENGTH_64) return this.readLength();
+    const content = this.readRaw(9);
     const value = content.readBigUInt64BE(1);
     return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
   }
 
-  /** Reads a string, whether it is raw, integer-encoded or compressed. @throws RdbDamage */
+  /** Reads a string, whether it is raw, integer-encoded or compressed. @throws RdbCorruptionError */
   string(): ByteString {
-    const value = this.#lengthOrEncoding();
+    const value = this.#readLengthOrEncoding();
     if (value >= 0) {
       const start = this.#advance(value);
-      return textAt(this.#bytes, start, value);
+      return readLatin1(this.#bytes, start, value);
     }
-    const encoding = ENCODED - value;
-    if (encoding === STRING_ENCODING.lzf) return bytes(this.#compressed().latin1Slice());
-    return bytes(String(this.#integer(encoding)));
+    const encoding = SPECIAL_ENCODING_BASE - value;
+    if (encoding === STRING_ENCODING.lzf) return bytes(this.#readCompressed().latin1Slice());
+    return bytes(String(this.#readEncodedInteger(encoding)));
   }
 
   /**
    * Reads a string as a Buffer. A raw string isn't copied, so the result shares memory with the input.
-   * @throws RdbDamage
+   * @throws RdbCorruptionError
    */
-  binary(): Buffer {
-    const value = this.#lengthOrEncoding();
-    if (value >= 0) return this.raw(value);
-    const encoding = ENCODED - value;
-    if (encoding === STRING_ENCODING.lzf) return this.#compressed();
-    return Buffer.from(String(this.#integer(encoding)), 'latin1');
+  readStringAsBuffer(): Buffer {
+    const value = this.#readLengthOrEncoding();
+    if (value >= 0) return this.readRaw(value);
+    const encoding = SPECIAL_ENCODING_BASE - value;
+    if (encoding === STRING_ENCODING.lzf) return this.#readCompressed();
+    return Buffer.from(String(this.#readEncodedInteger(encoding)), 'latin1');
   }
 
-  /** Reads `count` bytes without copying them. @throws RdbDamage */
-  raw(count: number): Buffer {
+  /** Reads `readCount` bytes without copying them. @throws RdbCorruptionError */
+  readRaw(count: number): Buffer {
     const start = this.#advance(count);
     return this.#bytes.subarray(start, start + count);
   }
 
   /** Reads an eight-byte little-endian double. */
-  double(): number {
+  readDouble(): number {
     return this.#bytes.readDoubleLE(this.#advance(8));
   }
 
   /** Reads a signed little-endian 64-bit integer, as used for times and durations. Values beyond 2^53 are rounded. */
-  int64(): number {
+  readInt64(): number {
     const start = this.#advance(8);
     return this.#bytes.readInt32LE(start + 4) * 2 ** 32 + this.#bytes.readUInt32LE(start);
   }
 
-  int32(): number {
+  readInt32(): number {
     return this.#bytes.readInt32LE(this.#advance(4));
   }
 
   /** Reads one half of a raw stream ID: a big-endian 64-bit integer. */
-  idHalf(): number | bigint {
+  readStreamIdPart(): number | bigint {
     const start = this.#advance(8);
     const high = this.#bytes.readUInt32BE(start);
     if (high < 2 ** 21) return high * 2 ** 32 + this.#bytes.readUInt32BE(start + 4);
     return this.#bytes.readBigUInt64BE(start);
   }
 
-  damage(what: string): RdbDamage {
-    return new RdbDamage(what, this.offset);
+  corruptionError(what: string): RdbCorruptionError {
+    return new RdbCorruptionError(what, this.fileOffset);
   }
 
-  #integer(encoding: number): number {
+  #readEncodedInteger(encoding: number): number {
     if (encoding === STRING_ENCODING.int8) return this.#bytes.readInt8(this.#advance(1));
     if (encoding === STRING_ENCODING.int16) return this.#bytes.readInt16LE(this.#advance(2));
-    if (encoding === STRING_ENCODING.int32) return this.int32();
-    throw this.damage(`unknown string encoding ${encoding}`);
+    if (encoding === STRING_ENCODING.int32) return this.readInt32();
+    throw this.corruptionError(`unknown string encoding ${encoding}`);
   }
 
   /** Reads a length. If a special string encoding is stored instead, returns -1 minus that encoding. */
-  #lengthOrEncoding(): number {
-    const first = this.byte();
+  #readLengthOrEncoding(): number {
+    const first = this.readByte();
     const kind = first >> 6;
     if (kind === LENGTH_KIND.six) return first;
     const lower = first & 0x3f;
-    if (kind === LENGTH_KIND.fourteen) return (lower << 8) | this.byte();
-    if (kind === LENGTH_KIND.encoded) return ENCODED - lower;
-    if (first === LENGTH_32) return this.#uint32();
-    if (first === LENGTH_64) return this.#uint32() * 2 ** 32 + this.#uint32();
-    throw this.damage(`unknown length encoding ${first}`);
+    if (kind === LENGTH_KIND.fourteen) return (lower << 8) | this.readByte();
+    if (kind === LENGTH_KIND.encoded) return SPECIAL_ENCODING_BASE - lower;
+    if (first === LENGTH_32) return this.#readUint32();
+    if (first === LENGTH_64) return this.#readUint32() * 2 ** 32 + this.#readUint32();
+    throw this.corruptionError(`unknown length encoding ${first}`);
   }
 
-  #compressed(): Buffer {
-    const compressedLength = this.length();
-    const length = this.length();
-    if (length > MAX_STRING_BYTES) throw this.damage('a string is too long');
-    const compressed = this.raw(compressedLength);
-    const plain = length > compressedLength * MAX_EXPANSION ? undefined : decompressLzf(compressed, length);
-    if (plain === undefined) throw this.damage('a compressed string is corrupt');
+  #readCompressed(): Buffer {
+    const compressedLength = this.readLength();
+    const length = this.readLength();
+    if (length > MAX_STRING_BYTES) throw this.corruptionError('a string is too long');
+    const compressed = this.readRaw(compressedLength);
+    const plain =
+      length > compressedLength * MAX_EXPANSION_RATIO ? undefined : decompressLzf(compressed, length);
+    if (plain === undefined) throw this.corruptionError('a compressed string is corrupt');
     return Buffer.from(plain.buffer, plain.byteOffset, plain.byteLength);
   }
 
-  #uint32(): number {
+  #readUint32(): number {
     return this.#bytes.readUInt32BE(this.#advance(4));
   }
 
-  /** Skips `count` bytes and returns the position of the first. Throws if there aren't enough. */
+  /** Skips `readCount` bytes and returns the position of the first. Throws if there aren't enough. */
   #advance(count: number): number {
-    if (count > this.#end - this.#at) {
-      if (count > MAX_STRING_BYTES) throw this.damage('a string is too long');
+    if (count > this.#end - this.#position) {
+      if (count > MAX_STRING_BYTES) throw this.corruptionError('a string is too long');
       this.#throwIncomplete(count - this.remaining);
     }
-    const start = this.#at;
-    this.#at += count;
+    const start = this.#position;
+    this.#position += count;
     return start;
   }
 
   #throwIncomplete(missing: number): never {
-    if (!this.#isLast) throw new NeedMoreBytes(missing);
-    throw this.damage(`the data is truncated: at least ${missing} bytes are missing`);
+    if (!this.#isLastChunk) throw new NeedMoreBytes(missing);
+    throw this.corruptionError(`the data is truncated: at least ${missing} bytes are missing`);
   }
 }

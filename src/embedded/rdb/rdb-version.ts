@@ -2,26 +2,26 @@
  * RDB dialects: how each Redis and Valkey version writes data, and which DUMP payloads it accepts. The dialect doesn't
  * limit which files can be loaded.
  */
-import { NEWEST_KNOWN, TYPE } from './rdb-format.ts';
+import { NEWEST_KNOWN_VERSIONS, RDB_TYPE } from './rdb-format.ts';
 
 export interface RdbDialect {
   /** The magic word at the start of a file. */
-  readonly word: 'REDIS' | 'VALKEY';
+  readonly magicWord: 'REDIS' | 'VALKEY';
   /** The RDB version written to files and payloads. */
   readonly version: number;
   /** The RDB version to write instead if the data contains a hash with field TTLs. */
   readonly versionWithExpiry: number;
   /** The type byte for hashes with field TTLs. */
-  readonly expiringHash: typeof TYPE.hashExpiring | typeof TYPE.hashExpiringPreGa;
+  readonly expiringHashType: typeof RDB_TYPE.hashExpiring | typeof RDB_TYPE.hashExpiringPreGa;
   /** Whether a listpack-encoded hash with field TTLs is written with its own type byte. */
   readonly packsExpiringHash: boolean;
-  readonly stream: typeof TYPE.stream2 | typeof TYPE.stream3 | typeof TYPE.stream5;
+  readonly stream: typeof RDB_TYPE.stream2 | typeof RDB_TYPE.stream3 | typeof RDB_TYPE.stream5;
   /** Whether a long list element is written as a plain quicklist node, without a listpack around it. */
   readonly hasPlainNodes: boolean;
   /** Whether scores in a listpack use the shortest representation instead of 17 significant digits. */
   readonly shortensScores: boolean;
   /** The newest payload versions that RESTORE accepts, from Redis and from Valkey. */
-  readonly takes: Readonly<Record<'REDIS' | 'VALKEY', number>>;
+  readonly maxRestoreVersions: Readonly<Record<'REDIS' | 'VALKEY', number>>;
 }
 
 /** Payloads with this version or higher come from Valkey. */
@@ -29,28 +29,28 @@ const FIRST_VALKEY_VERSION = 80;
 
 /** Redis 7.0. It has no hashes with field TTLs, so those are written as Redis 7.4 writes them. */
 export const REDIS_7_0: RdbDialect = {
-  word: 'REDIS',
+  magicWord: 'REDIS',
   version: 10,
   versionWithExpiry: 12,
-  expiringHash: TYPE.hashExpiring,
+  expiringHashType: RDB_TYPE.hashExpiring,
   packsExpiringHash: false,
-  stream: TYPE.stream2,
+  stream: RDB_TYPE.stream2,
   hasPlainNodes: false,
   shortensScores: false,
-  takes: { REDIS: 10, VALKEY: 0 },
+  maxRestoreVersions: { REDIS: 10, VALKEY: 0 },
 };
 
 /** The default engine's dialect: it writes like Redis 7.0, but also accepts payloads from newer servers. */
-export const REDIS_7_0_AND_NEWER: RdbDialect = { ...REDIS_7_0, takes: NEWEST_KNOWN };
+export const REDIS_7_0_AND_NEWER: RdbDialect = { ...REDIS_7_0, maxRestoreVersions: NEWEST_KNOWN_VERSIONS };
 
 /** Valkey 7.2 to 8.1, and Redis 7.2. */
 export const VALKEY_8: RdbDialect = {
   ...REDIS_7_0,
   version: 11,
-  stream: TYPE.stream3,
+  stream: RDB_TYPE.stream3,
   hasPlainNodes: true,
   shortensScores: true,
-  takes: { REDIS: 11, VALKEY: 0 },
+  maxRestoreVersions: { REDIS: 11, VALKEY: 0 },
 };
 
 /** Redis 7.4 to 8.4. */
@@ -58,7 +58,7 @@ export const REDIS_8: RdbDialect = {
   ...VALKEY_8,
   version: 12,
   packsExpiringHash: true,
-  takes: { REDIS: 12, VALKEY: 0 },
+  maxRestoreVersions: { REDIS: 12, VALKEY: 0 },
 };
 
 /** Redis 8.8. */
@@ -66,21 +66,21 @@ export const REDIS_8_8: RdbDialect = {
   ...REDIS_8,
   version: 14,
   versionWithExpiry: 14,
-  stream: TYPE.stream5,
-  takes: { REDIS: 14, VALKEY: 0 },
+  stream: RDB_TYPE.stream5,
+  maxRestoreVersions: { REDIS: 14, VALKEY: 0 },
 };
 
 /** Valkey 9.0 and 9.1. */
 export const VALKEY_9: RdbDialect = {
   ...VALKEY_8,
-  word: 'VALKEY',
+  magicWord: 'VALKEY',
   version: 80,
   versionWithExpiry: 80,
-  expiringHash: TYPE.hashExpiringPreGa,
-  takes: { REDIS: 11, VALKEY: 80 },
+  expiringHashType: RDB_TYPE.hashExpiringPreGa,
+  maxRestoreVersions: { REDIS: 11, VALKEY: 80 },
 };
 
 /** Infers from a payload's version whether it comes from Redis or Valkey. Unlike files, payloads have no magic word. */
-export function magicWordOf(payloadVersion: number): RdbDialect['word'] {
+export function magicWordOf(payloadVersion: number): RdbDialect['magicWord'] {
   return payloadVersion < FIRST_VALKEY_VERSION ? 'REDIS' : 'VALKEY';
 }

@@ -8,13 +8,13 @@ import { parseInt64 } from '../../base/number/number.ts';
 import { LzfCompressor } from './lzf.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
-const FIRST_CAPACITY = 256;
+const INITIAL_CAPACITY = 256;
 /** A string longer than this can't represent a 32-bit integer. */
 const MAX_INTEGER_LENGTH = 11;
 /** A string shorter than this is not worth compressing. */
 const MIN_COMPRESSED_LENGTH = 21;
 /** Compression is used only if it saves at least this many bytes. */
-const MIN_SAVED = 4;
+const MIN_SAVED_BYTES = 4;
 /** The maximum size of an encoded number, in bytes. */
 const MAX_NUMBER_BYTES = 9;
 
@@ -29,7 +29,7 @@ export interface RdbWriterOptions {
 
 export class RdbWriter {
   #compressor: LzfCompressor | undefined;
-  #bytes = Buffer.allocUnsafeSlow(FIRST_CAPACITY);
+  #bytes = Buffer.allocUnsafeSlow(INITIAL_CAPACITY);
   #length = 0;
 
   constructor({ compresses = true }: RdbWriterOptions = {}) {
@@ -37,7 +37,7 @@ export class RdbWriter {
   }
 
   /** Creates another writer with the same options. The two share the compression table, because it is large. */
-  sibling(): RdbWriter {
+  createSibling(): RdbWriter {
     const other = new RdbWriter({ compresses: false });
     other.#compressor = this.#compressor;
     return other;
@@ -66,19 +66,19 @@ export class RdbWriter {
     this.#length = 0;
   }
 
-  byte(value: number): void {
+  writeByte(value: number): void {
     this.#reserve(1);
     this.#bytes[this.#length++] = value;
   }
 
-  raw(bytes: Uint8Array): void {
+  writeRaw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.length;
   }
 
   /** Writes a length in its shortest encoding. */
-  length(value: number): void {
+  writeLength(value: number): void {
     this.#reserve(MAX_NUMBER_BYTES);
     if (value < 2 ** 6) this.#bytes[this.#length++] = value;
     else if (value < 2 ** 14) {
@@ -87,41 +87,41 @@ export class RdbWriter {
     } else if (value < 2 ** 32) {
       this.#bytes[this.#length++] = LENGTH_32;
       this.#length = this.#bytes.writeUInt32BE(value, this.#length);
-    } else this.#length64(BigInt(value));
+    } else this.#writeLength64(BigInt(value));
   }
 
   /** Inserts a length at position `at`, moving the bytes after it. */
-  lengthAt(at: number, value: number): void {
+  insertLengthAt(at: number, value: number): void {
     const end = this.#length;
-    this.length(value);
+    this.writeLength(value);
     const length = Uint8Array.from(this.#bytes.subarray(end, this.#length));
     this.#bytes.copyWithin(at + length.length, at, end);
     this.#bytes.set(length, at);
   }
 
   /** Writes a length that may need all 64 bits. */
-  uint64(value: number | bigint): void {
-    if (typeof value === 'number') this.length(value);
+  writeUint64(value: number | bigint): void {
+    if (typeof value === 'number') this.writeLength(value);
     else {
       this.#reserve(MAX_NUMBER_BYTES);
-      this.#length64(value);
+      this.#writeLength64(value);
     }
   }
 
-  double(value: number): void {
+  writeDouble(value: number): void {
     this.#reserve(8);
     this.#length = this.#bytes.writeDoubleLE(value, this.#length);
   }
 
   /** Writes a signed little-endian 64-bit integer, as used for times and durations. */
-  int64(value: number): void {
+  writeInt64(value: number): void {
     this.#reserve(8);
     this.#bytes.writeUInt32LE(value >>> 0, this.#length);
     this.#length = this.#bytes.writeInt32LE(Math.floor(value / 2 ** 32), this.#length + 4);
   }
 
   /** Writes one half of a raw stream ID: a big-endian 64-bit integer. */
-  idHalf(value: number | bigint): void {
+  writeStreamIdPart(value: number | bigint): void {
     this.#reserve(8);
     if (typeof value === 'number') {
       this.#bytes.writeUInt32BE(Math.floor(value / 2 ** 32), this.#length);
@@ -138,36 +138,36 @@ export class RdbWriter {
 
   string(text: ByteString): void {
     const { length } = text;
-    if (length <= MAX_INTEGER_LENGTH && this.#integer(text)) return;
+    if (length <= MAX_INTEGER_LENGTH && this.#tryWriteAsInteger(text)) return;
     this.#reserve(length + MAX_NUMBER_BYTES);
     const start = this.#length;
-    this.length(length);
+    this.writeLength(length);
     writeLatin1(this.#bytes, text, this.#length);
     this.#length += length;
     this.#compress(start, length);
   }
 
   /** Writes a string that is given as bytes. Unlike `string`, this never uses the integer encoding. */
-  binary(content: Uint8Array): void {
+  writeBufferAsString(content: Uint8Array): void {
     const start = this.#length;
-    this.length(content.length);
-    this.raw(content);
+    this.writeLength(content.length);
+    this.writeRaw(content);
     this.#compress(start, content.length);
   }
 
-  #integer(text: ByteString): boolean {
+  #tryWriteAsInteger(text: ByteString): boolean {
     const first = text.charCodeAt(0);
     if (!(first <= 57)) return false;
     const value = parseInt64(text);
     if (typeof value !== 'number' || value !== (value | 0)) return false;
-    if (value === (value << 24) >> 24) this.#encoded(STRING_ENCODING.int8, value, 1);
-    else if (value === (value << 16) >> 16) this.#encoded(STRING_ENCODING.int16, value, 2);
-    else this.#encoded(STRING_ENCODING.int32, value, 4);
+    if (value === (value << 24) >> 24) this.#writeEncodedInteger(STRING_ENCODING.int8, value, 1);
+    else if (value === (value << 16) >> 16) this.#writeEncodedInteger(STRING_ENCODING.int16, value, 2);
+    else this.#writeEncodedInteger(STRING_ENCODING.int32, value, 4);
     return true;
   }
 
   /** Writes an integer-encoded string, little-endian. */
-  #encoded(encoding: number, value: number, size: number): void {
+  #writeEncodedInteger(encoding: number, value: number, size: number): void {
     this.#reserve(MAX_NUMBER_BYTES);
     this.#bytes[this.#length++] = (LENGTH_KIND.encoded << 6) | encoding;
     for (let i = 0; i < size; i++) this.#bytes[this.#length++] = (value >> (8 * i)) & 0xff;
@@ -180,16 +180,16 @@ export class RdbWriter {
   #compress(start: number, length: number): void {
     if (length < MIN_COMPRESSED_LENGTH || this.#compressor === undefined) return;
     const plain = this.#bytes.subarray(this.#length - length, this.#length);
-    const compressed = this.#compressor.compress(plain, length - MIN_SAVED);
+    const compressed = this.#compressor.compress(plain, length - MIN_SAVED_BYTES);
     if (compressed === undefined) return;
     this.#length = start;
-    this.byte((LENGTH_KIND.encoded << 6) | STRING_ENCODING.lzf);
-    this.length(compressed.length);
-    this.length(length);
-    this.raw(compressed);
+    this.writeByte((LENGTH_KIND.encoded << 6) | STRING_ENCODING.lzf);
+    this.writeLength(compressed.length);
+    this.writeLength(length);
+    this.writeRaw(compressed);
   }
 
-  #length64(value: bigint): void {
+  #writeLength64(value: bigint): void {
     this.#bytes[this.#length++] = LENGTH_64;
     this.#length = this.#bytes.writeBigUInt64BE(value, this.#length);
   }

@@ -5,19 +5,19 @@
  */
 import type { Core } from '../core/core.ts';
 
-const NONE = -1;
+const NO_OFFSET = -1;
 
 export class DiskOffset {
   readonly #core: Core;
   /** Returns the current replication offset. */
-  readonly #offset: () => number;
-  #syncedOffset = NONE;
+  readonly #getReplicationOffset: () => number;
+  #syncedOffset = NO_OFFSET;
   /** A checkpoint: once `appendedBytes` of the AOF are synced, the data up to `offset` is on disk. */
   #checkpoint: { readonly appendedBytes: number; readonly offset: number } | undefined;
 
   constructor(core: Core, offset: () => number) {
     this.#core = core;
-    this.#offset = offset;
+    this.#getReplicationOffset = offset;
   }
 
   /** The replication offset that is on disk, or -1 if the AOF is off. */
@@ -25,14 +25,14 @@ export class DiskOffset {
     const log = this.#core.logSync.progress();
     if (log === undefined) {
       this.#checkpoint = undefined;
-      return (this.#syncedOffset = NONE);
+      return (this.#syncedOffset = NO_OFFSET);
     }
     if (this.#checkpoint !== undefined && log.syncedBytes >= this.#checkpoint.appendedBytes) {
       this.#syncedOffset = this.#checkpoint.offset;
       this.#checkpoint = undefined;
     }
-    if (log.syncedBytes >= log.appendedBytes) this.#syncedOffset = this.#offset();
-    else this.#checkpoint ??= { appendedBytes: log.appendedBytes, offset: this.#offset() };
+    if (log.syncedBytes >= log.appendedBytes) this.#syncedOffset = this.#getReplicationOffset();
+    else this.#checkpoint ??= { appendedBytes: log.appendedBytes, offset: this.#getReplicationOffset() };
     return this.#syncedOffset;
   }
 }

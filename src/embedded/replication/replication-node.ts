@@ -12,17 +12,17 @@ import type { Session } from '../core/client/session.ts';
 import { type Command, FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import type {
-  FollowOptions,
   InProcessReplication,
+  ReplicateOptions,
   ReplicationInfo,
   ServerAddress,
   StreamPosition,
 } from '../core/port/replication.ts';
 import { historyInfo } from '../core/port/replication-info.ts';
 import { DiskOffset } from './disk-offset.ts';
-import { ConnectedReplicas, type Owner } from './master/connected-replicas.ts';
+import { ConnectedReplicas, type ReplicaOwner } from './master/connected-replicas.ts';
 import { Follower } from './replica/follower.ts';
-import { LocalLink, type MasterEnd } from './replica/local-link.ts';
+import { LocalLink, type LocalMaster } from './replica/local-link.ts';
 import { RemoteMaster } from './replica/remote-master.ts';
 import { addressOf, masterLinkInfo, replicasInfo } from './state/info.ts';
 import type { MasterSource } from './state/master-source.ts';
@@ -37,13 +37,13 @@ const UNBLOCKED = new ErrorReply(
   'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)',
 );
 
-export class ReplicationNode implements InProcessReplication<Core>, Owner, MasterEnd {
+export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner, LocalMaster {
   readonly core: Core;
   readonly stream: ReplicationStream;
   readonly replicas: ConnectedReplicas;
   neighbourAt: InProcessReplication<Core>['neighbourAt'] = () => undefined;
   onPromoted: InProcessReplication<Core>['onPromoted'] = () => {};
-  readonly #disk: DiskOffset;
+  readonly #diskOffset: DiskOffset;
   #source: MasterSource | undefined;
   #follower: Follower | undefined;
 
@@ -51,7 +51,7 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
     this.core = core;
     this.stream = new ReplicationStream(core);
     this.replicas = new ConnectedReplicas(this);
-    this.#disk = new DiskOffset(core, () => this.offset);
+    this.#diskOffset = new DiskOffset(core, () => this.offset);
   }
 
   get isReplica(): boolean {
@@ -80,36 +80,36 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
   }
 
   get diskOffset(): number {
-    return this.#disk.value;
+    return this.#diskOffset.value;
   }
 
   get place(): StreamPosition | undefined {
-    const { end, feed } = this.stream;
-    if (end === undefined) return undefined;
+    const { currentPosition, feed } = this.stream;
+    if (currentPosition === undefined) return undefined;
     return {
-      id: end.id,
-      offset: end.offset,
-      db: this.isReplica ? this.#asFollower().database : feed.database,
+      id: currentPosition.id,
+      offset: currentPosition.offset,
+      db: this.isReplica ? this.#getOrCreateFollower().database : feed.database,
     };
   }
 
   resume(position: StreamPosition): void {
     if (this.core.config.replicaof !== '') {
-      this.#asFollower().resume(position);
+      this.#getOrCreateFollower().restorePosition(position);
       return;
     }
-    this.stream.adopt(position);
-    this.stream.branch();
-    this.replicas.expect();
+    this.stream.adoptPosition(position);
+    this.stream.shiftReplicationId();
+    this.replicas.enableStream();
   }
 
-  follow(master: Core, options: FollowOptions = {}): LocalLink {
+  follow(master: Core, options: ReplicateOptions = {}): LocalLink {
     const replication = master.replication.get();
     if (!(replication instanceof ReplicationNode))
       throw new TypeError('that engine does not support replication');
     if (master === this.core) throw new Error('an engine cannot be a replica of itself');
     const address = options.address ?? addressOf(master);
-    const link = new LocalLink(this.#asFollower(), replication, address);
+    const link = new LocalLink(this.#getOrCreateFollower(), replication, address);
     this.#becomeReplicaOf(address, () => link);
     if (options.isCut !== true) link.heal();
     return link;
@@ -121,14 +121,14 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
     if (isSame && this.applyError === undefined) return false;
     const neighbour = this.neighbourAt(address);
     if (neighbour !== undefined && neighbour !== this.core) this.follow(neighbour, { address });
-    else this.#becomeReplicaOf(address, () => new RemoteMaster(this.#asFollower(), address));
+    else this.#becomeReplicaOf(address, () => new RemoteMaster(this.#getOrCreateFollower(), address));
     return true;
   }
 
   promote({ loseLastMs = 0 }: { readonly loseLastMs?: number } = {}): number {
     if (this.#source === undefined) return 0;
     const before = this.link?.from;
-    const lost = this.#source.end(loseLastMs);
+    const lost = this.#source.close(loseLastMs);
     this.#source = undefined;
     if (this.applyError !== undefined)
       this.core.log.write(
@@ -137,9 +137,9 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
       );
     this.#follower?.clearErrors();
     this.core.config.replicaof = '';
-    this.stream.branch();
-    if (this.stream.end !== undefined) this.stream.write();
-    this.replicas.disconnect();
+    this.stream.shiftReplicationId();
+    if (this.stream.currentPosition !== undefined) this.stream.startWriting();
+    this.replicas.disconnectAll();
     this.configured();
     this.core.cron.isAsleep = true;
     this.core.log.write('notice', 'MASTER MODE enabled');
@@ -159,7 +159,7 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
       const reads = (mask & FLAGS.readonly) !== 0 && !session.readsReplica;
       if (writes || reads) return new ErrorReply(`REDIRECT ${config.replicaof.replace(' ', ':')}`);
     }
-    if (this.#source === undefined) return writes && this.#lacksReplicas() ? TOO_FEW_REPLICAS : undefined;
+    if (this.#source === undefined) return writes && this.#hasTooFewReplicas() ? TOO_FEW_REPLICAS : undefined;
     if (writes && config['replica-read-only']) return READ_ONLY;
     const isStale = !this.isSynchronized && !config['replica-serve-stale-data'];
     return isStale && (mask & FLAGS.stale) === 0 ? MASTER_DOWN : undefined;
@@ -189,9 +189,9 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
     const replicas = this.replicas.all;
     return {
       role: this.isReplica ? 'slave' : 'master',
-      ...(this.#source !== undefined && masterLinkInfo(this.#asFollower(), this.#source)),
+      ...(this.#source !== undefined && masterLinkInfo(this.#getOrCreateFollower(), this.#source)),
       connected_slaves: replicas.length,
-      ...(this.#needsReplicas && { min_slaves_good_slaves: this.replicas.countGood() }),
+      ...(this.#isMinReplicasEnabled && { min_slaves_good_slaves: this.replicas.countGood() }),
       ...replicasInfo(core, replicas),
       master_failover_state: this.replicas.failoverState,
       ...historyInfo(this.stream.history, core.config['repl-backlog-size']),
@@ -200,11 +200,11 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
 
   /** Applies the replication settings. Also call it when the role changes, or the stream is turned on or off. */
   configured(): void {
-    const isOfUse = this.isReplica || this.stream.isWriting || this.#needsReplicas;
+    const isOfUse = this.isReplica || this.stream.isWriting || this.#isMinReplicasEnabled;
     this.core.executor.checkRequestsFor('replication', isOfUse);
     const { backlog } = this.stream.history;
     const size = this.core.config['repl-backlog-size'];
-    if (backlog !== undefined && backlog.limit !== size) backlog.resize(size);
+    if (backlog !== undefined && backlog.limitBytes !== size) backlog.resize(size);
   }
 
   settle(): void {
@@ -212,14 +212,14 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
   }
 
   dataReplaced(): void {
-    if (this.stream.end === undefined) return;
-    this.stream.restart();
-    this.replicas.disconnect();
+    if (this.stream.currentPosition === undefined) return;
+    this.stream.startNewHistory();
+    this.replicas.disconnectAll();
     this.#source?.reconnect();
   }
 
   aofSynced(): void {
-    this.replicas.acknowledgedSoon();
+    this.replicas.scheduleAckCheck();
     this.#source?.aofSynced();
   }
 
@@ -228,11 +228,11 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
     this.#source?.acknowledge();
   }
 
-  handOver(to: ServerAddress, answered: (hasAgreed: boolean) => void): void {
+  swapRolesWith(to: ServerAddress, answered: (hasAgreed: boolean) => void): void {
     const neighbour = this.replicas.linkTo(to)?.replica.core;
     if (neighbour === undefined) {
       const options = { isFailover: true, onAnswer: answered };
-      this.#becomeReplicaOf(to, () => new RemoteMaster(this.#asFollower(), to, options));
+      this.#becomeReplicaOf(to, () => new RemoteMaster(this.#getOrCreateFollower(), to, options));
       return;
     }
     neighbour.replication.get()?.promote();
@@ -242,18 +242,18 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
 
   close(): void {
     this.replicas.close();
-    this.#source?.end();
+    this.#source?.close();
     this.stream.stopWriting();
   }
 
-  #asFollower(): Follower {
-    this.#follower ??= new Follower(this.core, this.stream, () => this.replicas.disconnect());
+  #getOrCreateFollower(): Follower {
+    this.#follower ??= new Follower(this.core, this.stream, () => this.replicas.disconnectAll());
     return this.#follower;
   }
 
   /** Makes this engine a replica of the master at the given address, and disconnects this engine's blocked clients. */
   #becomeReplicaOf({ host, port }: ServerAddress, connect: () => MasterSource): void {
-    this.#source?.end();
+    this.#source?.close();
     this.stream.stopWriting();
     this.#source = connect();
     this.core.config.replicaof = `${host} ${port}`;
@@ -265,12 +265,14 @@ export class ReplicationNode implements InProcessReplication<Core>, Owner, Maste
     }
   }
 
-  get #needsReplicas(): boolean {
+  get #isMinReplicasEnabled(): boolean {
     const { config } = this.core;
     return config['min-replicas-to-write'] > 0 && config['min-replicas-max-lag'] > 0;
   }
 
-  #lacksReplicas(): boolean {
-    return this.#needsReplicas && this.replicas.countGood() < this.core.config['min-replicas-to-write'];
+  #hasTooFewReplicas(): boolean {
+    return (
+      this.#isMinReplicasEnabled && this.replicas.countGood() < this.core.config['min-replicas-to-write']
+    );
   }
 }

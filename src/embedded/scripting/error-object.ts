@@ -7,18 +7,18 @@ import { bytes } from '../../base/bytes.ts';
 import { untilNul } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { fieldTable, LuaError, LuaTable, type LuaValue, type LuaVm, listOf, Unwind } from '../../vm/index.ts';
-import { errorLine } from './from-lua.ts';
-import { sourceOf } from './sandbox.ts';
+import { toSingleLine } from './from-lua.ts';
+import { formatErrorSource } from './sandbox.ts';
 
 /**
  * The part of redis-server's Lua error handler that can trigger metamethods: two assignments to the error object. The
  * blank lines put them on lines 10 and 11, as in the original.
  */
-const HANDLER = `local error, source, line = ...${'\n'.repeat(9)}error.source = source
+const HANDLER_SOURCE = `local error, source, line = ...${'\n'.repeat(9)}error.source = source
 error.line = line`;
-export const HANDLER_NAME = '@err_handler_def';
+export const HANDLER_CHUNK = '@err_handler_def';
 /** Reads the fields that redis-server reads from the object after the handler has run. */
-const READER =
+const FIELD_READER_SOURCE =
   'local error = ... return error.err, error.source, error.line, error.ignore_error_stats_update';
 /** A handler that fails is called again with its own error. redis-server repeats this until the C stack overflows. */
 const MAX_HANDLER_FAILURES = 99;
@@ -26,22 +26,24 @@ const MAX_HANDLER_FAILURES = 99;
  * The most work, in units of VM fuel, that an error object's metamethod may do before it is stopped and ignored. SCRIPT
  * KILL couldn't stop it, because the script has already ended.
  */
-const FUEL = 1_000_000;
+const MAX_METAMETHOD_FUEL = 1_000_000;
 
 /**
  * Builds the reply for an error object that has a metatable or is read-only. `who` is the script's SHA1 or the
  * function's name, as formatted in error messages.
  */
-export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply {
+export function errorObjectToReply(vm: LuaVm, error: LuaError, who: string): ErrorReply {
   vm.onFuel = () => {
     throw new Unwind('the script is over');
   };
-  const [err, source, line, isCounted] = fieldsOf(vm, runErrorHandler(vm, error));
+  const [err, source, line, isCounted] = readErrorFields(vm, runErrorHandler(vm, error));
   const location =
-    isText(source) && isText(line) ? `${vm.host.rawText(source)}:${vm.host.rawText(line)}` : '';
+    isStringOrNumber(source) && isStringOrNumber(line)
+      ? `${vm.host.rawToString(source)}:${vm.host.rawToString(line)}`
+      : '';
   const where = location === '' ? '' : ` script: ${who}on ${location}.`;
-  const text = textOf(vm, err);
-  return new ErrorReply(errorLine(untilNul(text) + where), isCounted === true);
+  const text = errFieldToMessage(vm, err);
+  return new ErrorReply(toSingleLine(untilNul(text) + where), isCounted === true);
 }
 
 /**
@@ -49,27 +51,27 @@ export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply
  * its own error, which is then returned instead.
  */
 function runErrorHandler(vm: LuaVm, error: LuaError): LuaTable {
-  const handler = vm.compile(HANDLER, HANDLER_NAME);
+  const handler = vm.compile(HANDLER_SOURCE, HANDLER_CHUNK);
   let last = error;
   for (let failures = 0; failures < MAX_HANDLER_FAILURES; failures++) {
     const { value, position } = last;
     const object =
-      value instanceof LuaTable ? value : fieldTable('err', bytes(`ERR ${vm.host.rawText(value)}`));
+      value instanceof LuaTable ? value : fieldTable('err', bytes(`ERR ${vm.host.rawToString(value)}`));
     const failure = catchLuaError(vm, () =>
-      vm.call(handler, object, sourceOf(position), position?.line ?? -1),
+      vm.call(handler, object, formatErrorSource(position), position?.line ?? -1),
     );
     if (failure === undefined) return object;
     last = failure;
   }
   const overflow = fieldTable('err', bytes('ERR C stack overflow'));
-  overflow.set('source', sourceOf(last.position));
+  overflow.set('source', formatErrorSource(last.position));
   overflow.set('line', last.position?.line ?? -1);
   return overflow;
 }
 
-function fieldsOf(vm: LuaVm, object: LuaTable): readonly LuaValue[] {
+function readErrorFields(vm: LuaVm, object: LuaTable): readonly LuaValue[] {
   let fields: readonly LuaValue[] = [];
-  const reader = vm.compile(READER, HANDLER_NAME);
+  const reader = vm.compile(FIELD_READER_SOURCE, HANDLER_CHUNK);
   catchLuaError(vm, () => {
     fields = listOf(vm.call(reader, object));
   });
@@ -78,7 +80,7 @@ function fieldsOf(vm: LuaVm, object: LuaTable): readonly LuaValue[] {
 
 /** Runs `call` and returns its Lua error. Returns undefined if it succeeded or ran out of fuel. */
 function catchLuaError(vm: LuaVm, call: () => void): LuaError | undefined {
-  vm.fuel = FUEL;
+  vm.fuel = MAX_METAMETHOD_FUEL;
   try {
     call();
     return undefined;
@@ -89,11 +91,11 @@ function catchLuaError(vm: LuaVm, call: () => void): LuaError | undefined {
   }
 }
 
-export function isText(value: LuaValue): value is string | number {
+export function isStringOrNumber(value: LuaValue): value is string | number {
   return typeof value === 'string' || typeof value === 'number';
 }
 
 /** Converts an error table's `err` field to a message. */
-export function textOf(vm: LuaVm, err: LuaValue): string {
-  return isText(err) ? vm.host.rawText(err) : 'ERR (error object is a table value)';
+export function errFieldToMessage(vm: LuaVm, err: LuaValue): string {
+  return isStringOrNumber(err) ? vm.host.rawToString(err) : 'ERR (error object is a table value)';
 }

@@ -13,7 +13,7 @@ export const SCRIPT_FLAGS = [
 export type ScriptFlag = (typeof SCRIPT_FLAGS)[number];
 
 /** Looks up a flag by name. Returns undefined if the emulated server doesn't support it. */
-export function flagNamed(name: string, acceptsKeyLocking = false): ScriptFlag | undefined {
+export function findScriptFlag(name: string, acceptsKeyLocking = false): ScriptFlag | undefined {
   if (name === 'allow-key-locking' && !acceptsKeyLocking) return undefined;
   return SCRIPT_FLAGS.find((flag) => flag === name);
 }

@@ -19,13 +19,13 @@ import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import { stopForMemory } from './run-budget.ts';
 
 /** Size of redis-server's Lua stack. Values nested more deeply are replaced by an error. */
-const MAX_STACK = 7995;
+const MAX_STACK_SLOTS = 7995;
 /** Lua stack slots that redis-server uses per level of nesting in a map, for a value and for a key. */
-const VALUE_STACK = 3;
-const KEY_STACK = 4;
+const STACK_SLOTS_PER_VALUE = 3;
+const STACK_SLOTS_PER_KEY = 4;
 const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
 /** Number of converted items between heap checks. */
-const ITEMS_PER_CHECK = 2 ** 15;
+const ITEMS_PER_HEAP_CHECK = 2 ** 15;
 /**
  * Free heap required per item converted so far, because arrays grow by copying and `engine.eval` copies the whole
  * reply.
@@ -34,12 +34,12 @@ const BYTES_PER_ITEM = 16;
 const INT64_MIN = -(2n ** 63n);
 
 /** A table whose contents are still to be converted. */
-interface Pending {
+interface PendingTable {
   readonly kind: 'list' | 'map' | 'set';
   readonly table: LuaTable;
   readonly into: Reply[];
   /** Number of Lua stack slots that redis-server would be using at this depth. */
-  readonly stack: number;
+  readonly stackSlots: number;
 }
 
 /**
@@ -48,8 +48,8 @@ interface Pending {
  * so a reply can be far larger than the script's own data.
  */
 export function fromLua(value: LuaValue, resp: 2 | 3): Reply {
-  if (!(value instanceof LuaTable)) return fromPlain(value, resp);
-  return fromFlatList(value, resp) ?? new Conversion(resp).convert(value);
+  if (!(value instanceof LuaTable)) return fromScalar(value, resp);
+  return fromFlatList(value, resp) ?? new TableConverter(resp).convert(value);
 }
 
 /**
@@ -57,19 +57,19 @@ export function fromLua(value: LuaValue, resp: 2 | 3): Reply {
  * table.
  */
 function fromFlatList(table: LuaTable, resp: 2 | 3): Reply | undefined {
-  if (hasFields(table)) return undefined;
+  if (hasHashPart(table)) return undefined;
   const { array, arraySize } = table;
   const items = new Array<Reply>(arraySize);
   for (let i = 1; i <= arraySize; i++) {
     const value = i < array.length ? array[i] : table.getNumber(i);
     if (value === undefined) return items.slice(0, i - 1);
     if (value instanceof LuaTable) return undefined;
-    items[i - 1] = fromPlain(value, resp);
+    items[i - 1] = fromScalar(value, resp);
   }
   return items;
 }
 
-function fromPlain(value: LuaValue, resp: 2 | 3): Reply {
+function fromScalar(value: LuaValue, resp: 2 | 3): Reply {
   if (typeof value === 'string') return bytes(value);
   if (typeof value === 'number') return toInt64(value);
   if (typeof value === 'boolean') return resp === 3 ? value : value ? 1 : null;
@@ -84,9 +84,9 @@ function toInt64(value: number): number | bigint {
   return BigInt(whole);
 }
 
-class Conversion {
+class TableConverter {
   readonly #resp: 2 | 3;
-  readonly #pending: Pending[] = [];
+  readonly #pending: PendingTable[] = [];
   #itemCount = 0;
 
   constructor(resp: 2 | 3) {
@@ -94,7 +94,7 @@ class Conversion {
   }
 
   convert(root: LuaTable): Reply {
-    const reply = this.#begin(root, 0);
+    const reply = this.#startTable(root, 0);
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) {
       if (next.kind === 'list') this.#fillList(next);
       else this.#fillPairs(next);
@@ -102,10 +102,10 @@ class Conversion {
     return reply;
   }
 
-  #item(value: LuaValue, stack: number): Reply {
-    if (++this.#itemCount % ITEMS_PER_CHECK === 0) this.#checkHeap();
-    if (stack >= MAX_STACK) return TOO_DEEP;
-    return value instanceof LuaTable ? this.#begin(value, stack) : fromPlain(value, this.#resp);
+  #convertItem(value: LuaValue, stack: number): Reply {
+    if (++this.#itemCount % ITEMS_PER_HEAP_CHECK === 0) this.#checkHeap();
+    if (stack >= MAX_STACK_SLOTS) return TOO_DEEP;
+    return value instanceof LuaTable ? this.#startTable(value, stack) : fromScalar(value, this.#resp);
   }
 
   #checkHeap(): void {
@@ -114,50 +114,55 @@ class Conversion {
   }
 
   /** Creates the reply for a table. The contents of arrays, maps and sets are queued and filled in later. */
-  #begin(table: LuaTable, stack: number): Reply {
-    return simpleFromTable(table) ?? this.#container(table, stack) ?? this.#list(table, stack);
+  #startTable(table: LuaTable, stack: number): Reply {
+    return scalarReplyFromTable(table) ?? this.#startMapOrSet(table, stack) ?? this.#startList(table, stack);
   }
 
-  #container(table: LuaTable, stack: number): Reply | undefined {
-    if (!hasFields(table)) return undefined;
+  #startMapOrSet(table: LuaTable, stackSlots: number): Reply | undefined {
+    if (!hasHashPart(table)) return undefined;
     const map = table.get('map');
     const set = map instanceof LuaTable ? undefined : table.get('set');
     const into: Reply[] = [];
     if (map instanceof LuaTable) {
-      this.#pending.push({ kind: 'map', table: map, into, stack });
+      this.#pending.push({ kind: 'map', table: map, into, stackSlots });
       return new MapReply(into);
     }
     if (!(set instanceof LuaTable)) return undefined;
-    this.#pending.push({ kind: 'set', table: set, into, stack });
+    this.#pending.push({ kind: 'set', table: set, into, stackSlots });
     return new SetReply(into);
   }
 
-  #list(table: LuaTable, stack: number): Reply {
+  #startList(table: LuaTable, stackSlots: number): Reply {
     const into: Reply[] = [];
-    if (table.getNumber(1) !== undefined) this.#pending.push({ kind: 'list', table, into, stack });
+    if (table.getNumber(1) !== undefined) this.#pending.push({ kind: 'list', table, into, stackSlots });
     return into;
   }
 
   /** Converts the elements from index 1 up to the first nil. */
-  #fillList({ table, into, stack }: Pending): void {
+  #fillList({ table, into, stackSlots }: PendingTable): void {
     for (let i = 1; ; i++) {
       const value = table.getNumber(i);
       if (value === undefined) return;
-      into.push(this.#item(value, stack + 1));
+      into.push(this.#convertItem(value, stackSlots + 1));
     }
   }
 
-  #fillPairs({ kind, table, into, stack }: Pending): void {
+  #fillPairs({ kind, table, into, stackSlots }: PendingTable): void {
     for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
       const isMap = kind === 'map';
-      into.push(this.#item(table.keyAt(at) as LuaValue, stack + (isMap ? KEY_STACK : VALUE_STACK)));
-      if (isMap) into.push(this.#item(table.valueAt(at), stack + VALUE_STACK));
+      into.push(
+        this.#convertItem(
+          table.keyAt(at) as LuaValue,
+          stackSlots + (isMap ? STACK_SLOTS_PER_KEY : STACK_SLOTS_PER_VALUE),
+        ),
+      );
+      if (isMap) into.push(this.#convertItem(table.valueAt(at), stackSlots + STACK_SLOTS_PER_VALUE));
     }
   }
 }
 
 /** Whether a table has a hash part. Most arrays don't, and so can't have fields such as `err`. */
-function hasFields(table: LuaTable): boolean {
+function hasHashPart(table: LuaTable): boolean {
   return table.mask !== 0 || table.nodes[0] !== undefined;
 }
 
@@ -165,8 +170,8 @@ function hasFields(table: LuaTable): boolean {
  * Converts tables that stand for scalar replies, such as `{ok=…}`. Fields are checked in the same order as in
  * redis-server.
  */
-function simpleFromTable(table: LuaTable): Reply | undefined {
-  if (!hasFields(table)) return undefined;
+function scalarReplyFromTable(table: LuaTable): Reply | undefined {
+  if (!hasHashPart(table)) return undefined;
   const err = table.get('err');
   if (typeof err === 'string') return errorFromTable(err, table);
   const ok = table.get('ok');
@@ -181,11 +186,11 @@ function simpleFromTable(table: LuaTable): Reply | undefined {
 
 function errorFromTable(err: string, table: LuaTable): ErrorReply {
   const isCounted = table.get('ignore_error_stats_update') === true;
-  return new ErrorReply(errorLine(err), isCounted);
+  return new ErrorReply(toSingleLine(err), isCounted);
 }
 
 /** Makes an error message a single line: trailing line breaks are removed, and others become spaces. */
-export function errorLine(text: string): string {
+export function toSingleLine(text: string): string {
   return oneLine(untilNul(text).replace(/[\r\n]+$/, ''));
 }
 

@@ -29,19 +29,19 @@ export interface ScriptCompat extends ServerVersion {
 export interface ScriptHost {
   readonly compat: ScriptCompat;
   /** The error of the last command that was rejected before it ran. */
-  readonly refusal?: ErrorReply | undefined;
+  readonly lastRejection?: ErrorReply | undefined;
   /** Looks up a command by name, ignoring case. The result never changes, so callers may cache it. */
-  commandNamed(name: ByteString): HostCommand | undefined;
+  findCommand(name: ByteString): HostCommand | undefined;
   /**
    * Runs a command for the current script. Returns an ErrorReply if the command is rejected or fails.
-   * @param known the result of `commandNamed(argv[0])`, if the caller already has it
+   * @param known the result of `findCommand(argv[0])`, if the caller already has it
    */
   call(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): Reply;
   /**
    * Whether the ACL user running the script may run this command. Returns undefined if the command doesn't exist, and
    * 'miscounted' if the number of arguments is wrong and the emulated version checks that.
    */
-  mayCall(argv: readonly ByteString[]): boolean | 'miscounted' | undefined;
+  checkAcl(argv: readonly ByteString[]): boolean | 'miscounted' | undefined;
   /**
    * Implements `redis.set_repl`: sets where later writes are propagated, as a bit mask of REPL_AOF and REPL_REPLICA.
    */
@@ -60,12 +60,12 @@ export interface ScriptHost {
 }
 
 /** Returns a copy of `host` that runs commands through `call`. */
-export function withCall(host: ScriptHost, call: ScriptHost['call']): ScriptHost {
+export function withCallOverride(host: ScriptHost, call: ScriptHost['call']): ScriptHost {
   return {
     compat: host.compat,
     call,
-    commandNamed: (name) => host.commandNamed(name),
-    mayCall: (argv) => host.mayCall(argv),
+    findCommand: (name) => host.findCommand(name),
+    checkAcl: (argv) => host.checkAcl(argv),
     setReplication: (flags) => host.setReplication(flags),
     log: (level, message) => host.log(level, message),
     random: () => host.random(),

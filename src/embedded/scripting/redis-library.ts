@@ -21,8 +21,8 @@ import {
   toNumber,
 } from '../../vm/index.ts';
 import type { HostCommand, ScriptCompat, ScriptHost } from './host.ts';
-import { failure } from './script-error.ts';
-import { toLua, toLuaShortened } from './to-lua.ts';
+import { redisApiError } from './script-error.ts';
+import { toLua, toLuaWithShortDoubles } from './to-lua.ts';
 
 /** Settings that a script can change for the rest of its run. */
 export interface RunState {
@@ -41,7 +41,7 @@ const ARGUMENT_ERRORS = {
     badArgument: 'ERR Command arguments must be strings or integers',
   },
 } as const;
-const WRONG_COUNT = 'ERR wrong number or type of arguments';
+const WRONG_ARGUMENTS = 'ERR wrong number or type of arguments';
 
 const REPL_ALL = 3;
 const MAX_LOG_LEVEL = 3;
@@ -52,43 +52,43 @@ const MAX_LOG_LEVEL = 3;
  */
 export function redisLibrary(host: ScriptHost, run: RunState): Library {
   return {
-    call: redisCall(host, run),
+    call: makeRedisCall(host, run),
     pcall: returnsOneValue((...args) => protectedCall(host, run, args)),
     ...logMembers(host),
     setresp: (...args) => setProtocol(run, args),
     sha1hex: (...args) => {
-      if (args.length !== 1) throw failure('ERR wrong number of arguments');
-      return sha1Hex(stringOf(args[0]) ?? bytes(''));
+      if (args.length !== 1) throw redisApiError('ERR wrong number of arguments');
+      return sha1Hex(toLuaString(args[0]) ?? bytes(''));
     },
-    error_reply: (...args) => singleField('err', args, host.compat),
-    status_reply: (...args) => singleField('ok', args, host.compat),
+    error_reply: (...args) => makeReplyTable('err', args, host.compat),
+    status_reply: (...args) => makeReplyTable('ok', args, host.compat),
     set_repl: (...args) => setReplication(host, args),
     REPL_NONE: 0,
     REPL_AOF: 1,
     REPL_SLAVE: 2,
     REPL_REPLICA: 2,
     REPL_ALL,
-    acl_check_cmd: (...args) => checkCommand(host, args),
+    acl_check_cmd: (...args) => aclCheckCommand(host, args),
   };
 }
 
 /** redis.call. When its first argument is a constant, the command is looked up when the script is compiled. */
-function redisCall(host: ScriptHost, run: RunState): LuaFunction {
+function makeRedisCall(host: ScriptHost, run: RunState): LuaFunction {
   const { compat } = host;
-  const convert = compat.shortensDoubles ? toLuaShortened : toLua;
+  const convert = compat.shortensDoubles ? toLuaWithShortDoubles : toLua;
   const callOf = (known?: HostCommand): LuaFunction =>
     returnsOneValue((...args) => {
       const reply = host.call(readArguments(args, compat), run.resp, known);
       // Fast path for the most common replies, which avoids `instanceof` checks.
       if (typeof reply === 'string' || typeof reply === 'number') return reply;
       if (reply === OK) return fieldTable('ok', OK.text);
-      if (reply instanceof ErrorReply) throw new LuaError(commandError(reply));
+      if (reply instanceof ErrorReply) throw new LuaError(commandErrorToTable(reply));
       return convert(reply, run.resp);
     });
   const forms = new Map<HostCommand, LuaFunction>();
   const call = callOf();
-  call.knowing = (name) => {
-    const command = host.commandNamed(bytes(name));
+  call.specialize = (name) => {
+    const command = host.findCommand(bytes(name));
     if (command === undefined) return undefined;
     let form = forms.get(command);
     if (form === undefined) forms.set(command, (form = callOf(command)));
@@ -98,7 +98,7 @@ function redisCall(host: ScriptHost, run: RunState): LuaFunction {
 }
 
 /** Members that scripts have but functions don't. */
-export const SCRIPT_MEMBERS: Library = {
+export const SCRIPT_ONLY_MEMBERS: Library = {
   breakpoint: () => false,
   debug: () => NONE,
   replicate_commands: () => true,
@@ -137,7 +137,7 @@ export function sha1Hex(content: ByteString): ByteString {
  * Converts a command's error to a Lua table. `ignore_error_stats_update` marks it as already counted in the error
  * statistics.
  */
-function commandError(reply: ErrorReply): LuaTable {
+function commandErrorToTable(reply: ErrorReply): LuaTable {
   const table = fieldTable('err', reply.text);
   table.set(bytes('ignore_error_stats_update'), true);
   return table;
@@ -153,8 +153,8 @@ function protectedCall(host: ScriptHost, run: RunState, args: LuaValue[]): LuaVa
     throw error;
   }
   const reply: Reply = host.call(argv, run.resp);
-  if (reply instanceof ErrorReply) return commandError(reply);
-  return (compat.shortensDoubles ? toLuaShortened : toLua)(reply, run.resp);
+  if (reply instanceof ErrorReply) return commandErrorToTable(reply);
+  return (compat.shortensDoubles ? toLuaWithShortDoubles : toLua)(reply, run.resp);
 }
 
 /**
@@ -162,11 +162,11 @@ function protectedCall(host: ScriptHost, run: RunState, args: LuaValue[]): LuaVa
  * @param compat determines how numbers are formatted and how errors are worded
  */
 function readArguments(args: LuaValue[], compat: ScriptCompat): readonly ByteString[] {
-  if (args.length === 0) throw failure(ARGUMENT_ERRORS[compat.product].noArguments);
+  if (args.length === 0) throw redisApiError(ARGUMENT_ERRORS[compat.product].noArguments);
   for (let i = 0; i < args.length; i++) {
     const arg = args[i];
     if (typeof arg === 'string') continue;
-    if (typeof arg !== 'number') throw failure(ARGUMENT_ERRORS[compat.product].badArgument);
+    if (typeof arg !== 'number') throw redisApiError(ARGUMENT_ERRORS[compat.product].badArgument);
     if (arg > 0 && (arg | 0) === arg) args[i] = `${arg}`;
     // Adding 0 turns -0 into 0, as converting to an integer would.
     else args[i] = compat.shortensDoubles ? formatShortest(arg + 0) : formatG(arg, 17);
@@ -175,7 +175,7 @@ function readArguments(args: LuaValue[], compat: ScriptCompat): readonly ByteStr
 }
 
 /** Converts a string or number to a string, like `lua_tolstring`. Returns undefined for other types. */
-function stringOf(value: LuaValue): ByteString | undefined {
+function toLuaString(value: LuaValue): ByteString | undefined {
   if (typeof value === 'string') return bytes(value);
   return typeof value === 'number' ? formatG(value, 14) : undefined;
 }
@@ -184,17 +184,17 @@ function stringOf(value: LuaValue): ByteString | undefined {
  * Implements `redis.error_reply` and `redis.status_reply`. On a bad argument they return an error table instead of
  * raising.
  */
-function singleField(field: 'err' | 'ok', args: readonly LuaValue[], compat: ScriptCompat): LuaTable {
+function makeReplyTable(field: 'err' | 'ok', args: readonly LuaValue[], compat: ScriptCompat): LuaTable {
   const [text] = args;
-  if (args.length !== 1 || typeof text !== 'string') return fieldTable('err', bytes(WRONG_COUNT));
-  return fieldTable(field, field === 'ok' ? text : errorText(text, compat));
+  if (args.length !== 1 || typeof text !== 'string') return fieldTable('err', bytes(WRONG_ARGUMENTS));
+  return fieldTable(field, field === 'ok' ? text : normalizeErrorMessage(text, compat));
 }
 
 /**
  * Normalises the message for `redis.error_reply`: removes a leading dash, adds the code ERR if the message is a single
  * word, and trims line breaks from the text after the code.
  */
-function errorText(text: string, { keepsLineEndsOfErrors }: ScriptCompat): ByteString {
+function normalizeErrorMessage(text: string, { keepsLineEndsOfErrors }: ScriptCompat): ByteString {
   const body = untilNul(text.startsWith('-') ? text.slice(1) : text);
   const space = body.indexOf(' ');
   if (space < 0 && keepsLineEndsOfErrors) return bytes(`ERR ${body}`);
@@ -203,18 +203,18 @@ function errorText(text: string, { keepsLineEndsOfErrors }: ScriptCompat): ByteS
 }
 
 function log(host: ScriptHost, args: readonly LuaValue[]): typeof NONE {
-  if (args.length < 2) throw failure('ERR redis.log() requires two arguments or more.');
+  if (args.length < 2) throw redisApiError('ERR redis.log() requires two arguments or more.');
   const given = toNumber(args[0]);
-  if (given === undefined) throw failure('ERR First argument must be a number (log level).');
+  if (given === undefined) throw redisApiError('ERR First argument must be a number (log level).');
   const level = Math.trunc(given);
   if (!(level >= 0 && level <= MAX_LOG_LEVEL))
-    throw failure(hasCorrectedErrors(host) ? 'ERR Invalid log level.' : 'ERR Invalid debug level.');
+    throw redisApiError(hasCorrectedErrors(host) ? 'ERR Invalid log level.' : 'ERR Invalid debug level.');
   host.log(
     level,
     bytes(
       args
         .slice(1)
-        .map((arg) => stringOf(arg) ?? '')
+        .map((arg) => toLuaString(arg) ?? '')
         .join(' '),
     ),
   );
@@ -222,21 +222,21 @@ function log(host: ScriptHost, args: readonly LuaValue[]): typeof NONE {
 }
 
 function setProtocol(run: RunState, args: readonly LuaValue[]): typeof NONE {
-  if (args.length !== 1) throw failure('ERR redis.setresp() requires one argument.');
+  if (args.length !== 1) throw redisApiError('ERR redis.setresp() requires one argument.');
   const version = Math.trunc(toNumber(args[0]) ?? 0);
-  if (version !== 2 && version !== 3) throw failure('ERR RESP version must be 2 or 3.');
+  if (version !== 2 && version !== 3) throw redisApiError('ERR RESP version must be 2 or 3.');
   run.resp = version;
   return NONE;
 }
 
 function setReplication(host: ScriptHost, args: readonly LuaValue[]): typeof NONE {
   if (args.length !== 1)
-    throw failure(
+    throw redisApiError(
       `ERR redis.set_repl() requires ${hasCorrectedErrors(host) ? 'one argument' : 'two arguments'}.`,
     );
   const flags = Math.trunc(toNumber(args[0]) ?? 0);
   if (!(flags >= 0 && flags <= REPL_ALL))
-    throw failure('ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
+    throw redisApiError('ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
   host.setReplication(flags);
   return NONE;
 }
@@ -246,9 +246,9 @@ function hasCorrectedErrors({ compat }: ScriptHost): boolean {
   return compat.correctsScriptErrors;
 }
 
-function checkCommand(host: ScriptHost, args: LuaValue[]): boolean {
-  const allowed = host.mayCall(readArguments(args, host.compat));
-  if (allowed === undefined) throw failure('ERR Invalid command passed to redis.acl_check_cmd()');
-  if (allowed === 'miscounted') throw failure('ERR Wrong number of args for redis.acl_check_cmd()');
+function aclCheckCommand(host: ScriptHost, args: LuaValue[]): boolean {
+  const allowed = host.checkAcl(readArguments(args, host.compat));
+  if (allowed === undefined) throw redisApiError('ERR Invalid command passed to redis.acl_check_cmd()');
+  if (allowed === 'miscounted') throw redisApiError('ERR Wrong number of args for redis.acl_check_cmd()');
   return allowed;
 }

@@ -8,7 +8,7 @@ import type { ScriptLimits, ScriptRunOptions } from '../../base/script-call.ts';
 import { Unwind } from '../../vm/index.ts';
 
 /** The reason for terminating a script, with the error message to reply with. */
-export class Stop {
+export class StopRequest {
   readonly message: string;
   constructor(message: string) {
     this.message = message;
@@ -23,54 +23,54 @@ export const SWITCH_TO_RESUMABLE = Symbol('switch');
 /** How much fuel is granted at a time. Tests override these values to force a mode switch at any point in a run. */
 export interface BudgetOptions {
   /** The amount of fuel that a run gets before the clock is first checked. It lasts a fraction of a millisecond. */
-  readonly first?: number;
+  readonly initialFuel?: number;
   /** The amount of fuel that a run gets at each refill, and therefore between two clock checks. */
-  readonly ration?: number;
+  readonly refillFuel?: number;
   /** How long a run may take before it switches to resumable mode. */
-  readonly fastMs?: number;
+  readonly maxFastModeMs?: number;
   readonly heap?: HeapGauge;
 }
 
 /** Reports heap usage. See base/memory/heap.ts. */
 export interface HeapGauge {
-  roomBytes(): number;
+  freeBytes(): number;
   usedBytes(): number;
 }
 
 /** Enough fuel for at most a few milliseconds of work. */
-const RATION = 100_000;
+const REFILL_FUEL = 100_000;
 /** The fuel that a run starts with. The clock isn't read until the script has used this up. */
-const FIRST_RATION = 20_000;
-const FAST_MS = 40;
+const INITIAL_FUEL = 20_000;
+const MAX_FAST_MODE_MS = 40;
 const SLICE_MS = 5;
 /**
  * The maximum number of fuel refills (rations) in a plain-mode run, and in one time slice of resumable mode. These
  * limits take over from the time limits if the clock doesn't advance, as with a manual clock.
  */
-const MAX_FAST_RATIONS = 100;
-const MAX_SLICE_RATIONS = 20;
+const MAX_FAST_MODE_REFILLS = 100;
+const MAX_SLICE_REFILLS = 20;
 /** If less heap than this is free, fuel is granted in smaller amounts, so that the heap is checked more often. */
 const LOW_HEAP_BYTES = 256 * 1024 * 1024;
-const SHORT_RATION = RATION / 10;
+const LOW_HEAP_REFILL_FUEL = REFILL_FUEL / 10;
 /** Lua's own out-of-memory message. Unlike in Lua, the script can't catch it. */
 const NO_MEMORY = 'not enough memory';
 
-const V8_HEAP: HeapGauge = { roomBytes: heapRoomBytes, usedBytes: heapUsedBytes };
+const V8_HEAP: HeapGauge = { freeBytes: heapRoomBytes, usedBytes: heapUsedBytes };
 
 /** The VM's fuel counter and refill callback. */
-interface FuelTank {
+interface FuelCounter {
   fuel: number;
   onFuel: (() => number) | undefined;
 }
 
 export class RunBudget {
-  readonly #tank: FuelTank;
+  readonly #fuelCounter: FuelCounter;
   readonly #onFuel = (): number => this.#refill();
   readonly #clock: () => number;
   readonly #onRefill: () => void;
-  readonly #first: number;
-  readonly #ration: number;
-  readonly #fastMs: number;
+  readonly #initialFuel: number;
+  readonly #refillFuel: number;
+  readonly #maxFastModeMs: number;
   readonly #heap: HeapGauge;
   #limits: ScriptLimits | undefined;
   /**
@@ -83,25 +83,25 @@ export class RunBudget {
   /** Total fuel granted in this run, which `maxSteps` limits. */
   #fuelGranted = 0;
   /**
-   * `#rations` counts the fuel refills since the run began (in plain mode) or since the current time slice began (in
+   * `#refillCount` counts the fuel refills since the run began (in plain mode) or since the current time slice began (in
    * resumable mode). `#sinceMs` is the time at which timing started: the first refill in plain mode, or the start of
    * the slice in resumable mode.
    */
-  #rations = 0;
+  #refillCount = 0;
   #sinceMs = 0;
   #deadlineMs = Number.POSITIVE_INFINITY;
   /** Heap usage at the start of the run or current slice, and the heap's growth during earlier slices. */
-  #heapStart = 0;
-  #heapGrowth = 0;
+  #heapStartBytes = 0;
+  #heapGrowthBytes = 0;
 
   /** @param onRefill called whenever a running script is given more fuel */
-  constructor(tank: FuelTank, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
-    this.#tank = tank;
+  constructor(tank: FuelCounter, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
+    this.#fuelCounter = tank;
     this.#clock = clock;
     this.#onRefill = onRefill;
-    this.#first = options.first ?? FIRST_RATION;
-    this.#ration = options.ration ?? RATION;
-    this.#fastMs = options.fastMs ?? FAST_MS;
+    this.#initialFuel = options.initialFuel ?? INITIAL_FUEL;
+    this.#refillFuel = options.refillFuel ?? REFILL_FUEL;
+    this.#maxFastModeMs = options.maxFastModeMs ?? MAX_FAST_MODE_MS;
     this.#heap = options.heap ?? V8_HEAP;
   }
 
@@ -109,47 +109,49 @@ export class RunBudget {
   begin({ maySuspend, limits }: ScriptRunOptions): void {
     this.#mode = maySuspend ? 'fast' : 'unbroken';
     // Set the refill callback on every run, because loading a function library replaces it with another one.
-    this.#tank.onFuel = this.#onFuel;
-    this.#rations = 0;
+    this.#fuelCounter.onFuel = this.#onFuel;
+    this.#refillCount = 0;
     this.#limits = limits;
-    if (limits !== undefined) this.#beginLimited(limits);
-    else this.#tank.fuel = this.#first;
+    if (limits !== undefined) this.#applyLimits(limits);
+    else this.#fuelCounter.fuel = this.#initialFuel;
   }
 
-  #beginLimited({ timeoutMs, maxMemoryBytes }: ScriptLimits): void {
+  #applyLimits({ timeoutMs, maxMemoryBytes }: ScriptLimits): void {
     this.#fuelGranted = 0;
     this.#deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : this.#clock() + timeoutMs;
-    this.#heapGrowth = 0;
-    if (maxMemoryBytes !== undefined) this.#heapStart = this.#heap.usedBytes();
-    this.#tank.fuel = this.#grant(maxMemoryBytes === undefined ? this.#first : SHORT_RATION);
+    this.#heapGrowthBytes = 0;
+    if (maxMemoryBytes !== undefined) this.#heapStartBytes = this.#heap.usedBytes();
+    this.#fuelCounter.fuel = this.#grantFuel(
+      maxMemoryBytes === undefined ? this.#initialFuel : LOW_HEAP_REFILL_FUEL,
+    );
   }
 
   /** Approximate start time of the run: the first clock check, or now if there hasn't been one. */
   get startedMs(): number {
-    return this.#rations === 0 ? this.#clock() : this.#sinceMs;
+    return this.#refillCount === 0 ? this.#clock() : this.#sinceMs;
   }
 
   /**
    * Switches to resumable mode, where the script pauses after each time slice if its caller allows that. The count for
    * `maxSteps` restarts at 0.
    */
-  beginSlices(): void {
+  enterSlicedMode(): void {
     if (this.#mode === 'fast') this.#mode = 'sliced';
     this.#fuelGranted = 0;
-    this.#heapGrowth = 0;
+    this.#heapGrowthBytes = 0;
   }
 
   beginSlice(): void {
     this.#sinceMs = this.#clock();
-    this.#rations = 0;
-    if (this.#limits?.maxMemoryBytes !== undefined) this.#heapStart = this.#heap.usedBytes();
-    this.#tank.fuel = this.#grant(this.#ration);
+    this.#refillCount = 0;
+    if (this.#limits?.maxMemoryBytes !== undefined) this.#heapStartBytes = this.#heap.usedBytes();
+    this.#fuelCounter.fuel = this.#grantFuel(this.#refillFuel);
   }
 
   /** Ends a slice. Heap growth between slices isn't charged to the script. */
   endSlice(): void {
     if (this.#limits?.maxMemoryBytes !== undefined)
-      this.#heapGrowth += this.#heap.usedBytes() - this.#heapStart;
+      this.#heapGrowthBytes += this.#heap.usedBytes() - this.#heapStartBytes;
   }
 
   /**
@@ -158,12 +160,12 @@ export class RunBudget {
    */
   #refill(): number {
     this.#onRefill();
-    const room = this.#heap.roomBytes();
+    const room = this.#heap.freeBytes();
     if (room <= 0) stopForMemory();
     if (this.#limits !== undefined) this.#checkLimits(this.#limits);
     if (this.#mode !== 'unbroken' && this.#isSliceOver()) return 0;
     const isWatched = room < LOW_HEAP_BYTES || this.#limits?.maxMemoryBytes !== undefined;
-    return this.#grant(isWatched ? Math.min(SHORT_RATION, this.#ration) : this.#ration);
+    return this.#grantFuel(isWatched ? Math.min(LOW_HEAP_REFILL_FUEL, this.#refillFuel) : this.#refillFuel);
   }
 
   /**
@@ -172,25 +174,26 @@ export class RunBudget {
    */
   #isSliceOver(): boolean {
     const nowMs = this.#clock();
-    if (this.#rations++ === 0 && this.#mode === 'fast') this.#sinceMs = nowMs;
+    if (this.#refillCount++ === 0 && this.#mode === 'fast') this.#sinceMs = nowMs;
     const forMs = nowMs - this.#sinceMs;
-    if (this.#mode === 'sliced') return forMs >= SLICE_MS || this.#rations > MAX_SLICE_RATIONS;
-    if (forMs >= this.#fastMs || this.#rations > MAX_FAST_RATIONS) throw new Unwind(SWITCH_TO_RESUMABLE);
+    if (this.#mode === 'sliced') return forMs >= SLICE_MS || this.#refillCount > MAX_SLICE_REFILLS;
+    if (forMs >= this.#maxFastModeMs || this.#refillCount > MAX_FAST_MODE_REFILLS)
+      throw new Unwind(SWITCH_TO_RESUMABLE);
     return false;
   }
 
   /** Terminates the run if it has exceeded one of the caller's limits. */
   #checkLimits({ maxSteps, timeoutMs, maxMemoryBytes }: ScriptLimits): void {
     if (maxSteps !== undefined && this.#fuelGranted >= maxSteps)
-      stop(`Script stopped after ${maxSteps} steps...`);
+      stopScript(`Script stopped after ${maxSteps} steps...`);
     if (timeoutMs !== undefined && this.#clock() >= this.#deadlineMs)
-      stop(`Script stopped after ${timeoutMs} ms...`);
+      stopScript(`Script stopped after ${timeoutMs} ms...`);
     if (maxMemoryBytes === undefined) return;
-    const grownBytes = this.#heapGrowth + this.#heap.usedBytes() - this.#heapStart;
-    if (grownBytes > maxMemoryBytes) stop(`Script stopped at ${maxMemoryBytes} bytes of memory...`);
+    const grownBytes = this.#heapGrowthBytes + this.#heap.usedBytes() - this.#heapStartBytes;
+    if (grownBytes > maxMemoryBytes) stopScript(`Script stopped at ${maxMemoryBytes} bytes of memory...`);
   }
 
-  #grant(units: number): number {
+  #grantFuel(units: number): number {
     const maxSteps = this.#limits?.maxSteps;
     const given = maxSteps === undefined ? units : Math.min(units, Math.max(1, maxSteps - this.#fuelGranted));
     this.#fuelGranted += given;
@@ -200,9 +203,9 @@ export class RunBudget {
 
 /** Stops the running script with `not enough memory`. */
 export function stopForMemory(): never {
-  stop(NO_MEMORY);
+  stopScript(NO_MEMORY);
 }
 
-function stop(message: string): never {
-  throw new Unwind(new Stop(message));
+function stopScript(message: string): never {
+  throw new Unwind(new StopRequest(message));
 }

@@ -13,7 +13,7 @@ import {
   LuaTable,
   type LuaValue,
   LuaVm,
-  READONLY,
+  READONLY_MESSAGE,
   raise,
 } from '../../vm/index.ts';
 import { mathLibrary } from '../../vm/stdlib/math.ts';
@@ -21,11 +21,11 @@ import type { Random } from '../../vm/stdlib/random.ts';
 import { stringLibrary } from '../../vm/stdlib/string.ts';
 import { tableLibrary } from '../../vm/stdlib/table.ts';
 import type { ScriptCompat, ScriptHost } from './host.ts';
-import { makeBit } from './lib/bit.ts';
+import { makeBitLibrary } from './lib/bit.ts';
 import { cjsonLibrary } from './lib/cjson.ts';
 import { type CjsonOptions, defaultOptions } from './lib/cjson-option.ts';
 import { cmsgpackLibrary } from './lib/cmsgpack.ts';
-import { makeStruct } from './lib/struct.ts';
+import { makeStructLibrary } from './lib/struct.ts';
 import { withValkeyMessages } from './lib/valkey-messages.ts';
 import type { BudgetOptions } from './run-budget.ts';
 
@@ -46,9 +46,9 @@ export interface VmOptions extends BudgetOptions {
 export interface Sandbox {
   readonly vm: LuaVm;
   readonly globals: LuaTable;
-  /** `mark` saves the VM state that outlives a script, and `rewind` restores it before a run restarts. */
-  mark(): void;
-  rewind(): void;
+  /** `saveCheckpoint` saves the VM state that outlives a script, and `restoreCheckpoint` restores it before a run restarts. */
+  saveCheckpoint(): void;
+  restoreCheckpoint(): void;
 }
 
 /** The settings that differ between the VM for scripts and the VM for functions. */
@@ -71,7 +71,7 @@ const VALKEY_CMSGPACK_MEMBERS: Library = { _COPYRIGHT: bytes('Copyright (C) 2012
 export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler }: SandboxOptions): Sandbox {
   const vm = new LuaVm();
   const options = defaultOptions(compat.marksJsonArrays);
-  const table = growingTable(vm, withProductMessages(compat, redis));
+  const table = buildTableIncrementally(vm, withProductMessages(compat, redis));
   vm.register('table', tableLibrary(vm.host));
   vm.host.stringMetatable.set('__index', vm.register('string', stringLibrary(vm.host)));
   vm.register('math', mathLibrary(random));
@@ -81,22 +81,22 @@ export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler 
   if (compat.hasClockInScripts) vm.register('os', { clock: () => clockMs() / 1000 });
   vm.register(
     'cjson',
-    cjsonLibrary(vm.host, (library: Library) => vm.host.library(library), options),
+    cjsonLibrary(vm.host, (library: Library) => vm.host.makeLibraryTable(library), options),
   );
-  vm.globals.set('struct', makeStruct(vm.host));
+  vm.globals.set('struct', makeStructLibrary(vm.host));
   vm.register('cmsgpack', {
     ...cmsgpackLibrary(vm.host),
     ...(compat.product === 'valkey' && VALKEY_CMSGPACK_MEMBERS),
   });
-  vm.globals.set('bit', makeBit(vm.host));
+  vm.globals.set('bit', makeBitLibrary(vm.host));
   const handler = (value: LuaValue): LuaTable => emulateErrorHandler(vm, value);
   for (const name of apiNames(compat)) vm.globals.set(bytes(name), table);
   if (showsErrorHandler)
     for (const name of apiNames(compat)) vm.registerGlobals({ [`__${name}__err__handler`]: handler });
   vm.globals.set('debug', undefined);
-  vm.pcallFailure = (value) => failure(vm, value);
+  vm.pcallFailure = (value) => failedPcallResults(vm, value);
   vm.host.stringMetatable.readonly = true;
-  protect(vm, vm.globals);
+  protectGlobals(vm, vm.globals);
   return { vm, globals: vm.globals, ...createCheckpoint(vm, random, options) };
 }
 
@@ -123,19 +123,19 @@ function createCheckpoint(
   vm: LuaVm,
   random: Random,
   options: CjsonOptions,
-): { mark: () => void; rewind: () => void } {
+): { saveCheckpoint: () => void; restoreCheckpoint: () => void } {
   const marked = { random: random.state, address: vm.host.nextAddress, cjson: { ...options } };
-  let { draws } = random;
+  let { changeCount } = random;
   return {
-    mark() {
+    saveCheckpoint() {
       marked.address = vm.host.nextAddress;
-      if (random.draws !== draws) {
+      if (random.changeCount !== changeCount) {
         marked.random = random.state;
-        draws = random.draws;
+        changeCount = random.changeCount;
       }
-      if (options.changes !== marked.cjson.changes) marked.cjson = { ...options };
+      if (options.changeCount !== marked.cjson.changeCount) marked.cjson = { ...options };
     },
-    rewind() {
+    restoreCheckpoint() {
       random.state = marked.random;
       vm.host.nextAddress = marked.address;
       Object.assign(options, marked.cjson);
@@ -144,17 +144,17 @@ function createCheckpoint(
 }
 
 /** Creates the globals for loading a library: only `redis`, restricted to registering functions and logging. */
-export function loadGlobals(vm: LuaVm, redis: Library, compat: ScriptCompat): LuaTable {
+export function createLoadGlobals(vm: LuaVm, redis: Library, compat: ScriptCompat): LuaTable {
   const globals = new LuaTable();
-  const table = growingTable(vm, withProductMessages(compat, redis));
+  const table = buildTableIncrementally(vm, withProductMessages(compat, redis));
   table.metatable = strictMetatable(vm);
   for (const name of apiNames(compat)) globals.set(bytes(name), table);
-  protect(vm, globals);
+  protectGlobals(vm, globals);
   return globals;
 }
 
 /** Makes the globals and library tables read-only, and makes reading an undefined global an error. */
-function protect(vm: LuaVm, globals: LuaTable): void {
+function protectGlobals(vm: LuaVm, globals: LuaTable): void {
   for (let at = globals.advance(0); at >= 0; at = globals.advance(at)) {
     const value = globals.valueAt(at);
     if (value instanceof LuaTable) value.readonly = true;
@@ -164,9 +164,9 @@ function protect(vm: LuaVm, globals: LuaTable): void {
 }
 
 /** Builds a table without preallocating it, like `lua_newtable`. How a table grew determines the order of `pairs`. */
-function growingTable(vm: LuaVm, members: Library): LuaTable {
+function buildTableIncrementally(vm: LuaVm, members: Library): LuaTable {
   const table = new LuaTable();
-  for (const name of Object.keys(members)) table.set(bytes(name), vm.host.member(members[name]));
+  for (const name of Object.keys(members)) table.set(bytes(name), vm.host.toLuaMember(members[name]));
   return table;
 }
 
@@ -174,9 +174,9 @@ function growingTable(vm: LuaVm, members: Library): LuaTable {
 const HANDLER_POSITION: LuaPosition = { source: 'err_handler_def', line: 10 };
 
 /** The error that the handler itself raises when the error object is a read-only table, such as `string`. */
-function handlerFailure(): LuaError {
+function readOnlyHandlerError(): LuaError {
   const { source, line } = HANDLER_POSITION;
-  const error = new LuaError(`${source}:${line}: ${READONLY}`);
+  const error = new LuaError(`${source}:${line}: ${READONLY_MESSAGE}`);
   error.position = HANDLER_POSITION;
   return error;
 }
@@ -186,16 +186,17 @@ function handlerFailure(): LuaError {
  * the error's message and source position.
  */
 function emulateErrorHandler(vm: LuaVm, value: LuaValue): LuaTable {
-  if (value instanceof LuaTable && value.readonly) throw handlerFailure();
-  const table = value instanceof LuaTable ? value : fieldTable('err', bytes(`ERR ${vm.host.rawText(value)}`));
+  if (value instanceof LuaTable && value.readonly) throw readOnlyHandlerError();
+  const table =
+    value instanceof LuaTable ? value : fieldTable('err', bytes(`ERR ${vm.host.rawToString(value)}`));
   const { position } = vm;
-  table.set(bytes('source'), bytes(sourceOf(position)));
+  table.set(bytes('source'), bytes(formatErrorSource(position)));
   table.set(bytes('line'), position?.line ?? -1);
   return table;
 }
 
 /** Formats an error's source as redis-server does: the chunk name, or `=[C]` outside Lua code. */
-export function sourceOf(position: LuaPosition | undefined): string {
+export function formatErrorSource(position: LuaPosition | undefined): string {
   return position === undefined ? '=[C]' : `@${position.source}`;
 }
 
@@ -204,7 +205,7 @@ export function sourceOf(position: LuaPosition | undefined): string {
  * the second result is that message. For any other table, the second result is the table and the third is its `err`
  * field, which luaRedisPcall leaves on the stack.
  */
-function failure(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
+function failedPcallResults(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
   if (!(value instanceof LuaTable)) return [false, value];
   const err = vm.host.index(value, bytes('err'));
   return typeof err === 'string' || typeof err === 'number' ? [false, err] : [false, value, err];
@@ -212,12 +213,12 @@ function failure(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
 
 /** A metatable that makes reading an undefined global an error. */
 function strictMetatable(vm: LuaVm): LuaTable {
-  const metatable = vm.host.library({
+  const metatable = vm.host.makeLibraryTable({
     __index: (_globals, name) => {
       if (typeof name !== 'string' && typeof name !== 'number')
         raise('Second argument to luaProtectedTableError must be a string or number');
       return raise(
-        `Script attempted to access nonexistent global variable '${untilNul(vm.host.rawText(name))}'`,
+        `Script attempted to access nonexistent global variable '${untilNul(vm.host.rawToString(name))}'`,
       );
     },
   });

@@ -17,20 +17,20 @@ export interface Script {
   /** Whether the script has the `no-writes` flag. */
   readonly isReadonly: boolean;
   /** Whether the script may use KEYS and ARGV. */
-  readonly mentions: UsedGlobals;
+  readonly usedGlobals: UsedGlobals;
   /** Whether the script has a shebang without `no-writes`. EVAL_RO rejects such scripts. */
   readonly mayWrite: boolean;
   /**
    * What happens when the server is over `maxmemory`: the script is rejected ('refuse') or may run and write ('allow').
    * A script without a shebang has 'judge', which means that each of its commands is checked separately.
    */
-  readonly whenShortOfMemory: 'refuse' | 'allow' | 'judge';
+  readonly oomPolicy: 'refuse' | 'allow' | 'judge';
   /** Whether the script has the `allow-key-locking` flag. */
   readonly locksKeys: boolean;
   /** Whether the script may run on a stale replica that otherwise rejects commands (the `allow-stale` flag). */
   readonly allowsStale: boolean;
   /** Which keys the script may use on a cluster node. Without a shebang, it may use keys from several slots. */
-  readonly inCluster: 'refuse' | 'one slot' | 'any slots';
+  readonly clusterPolicy: 'refuse' | 'one slot' | 'any slots';
 }
 
 /** Whether a script may use KEYS and ARGV. Each table is only built if the script may use it. */
@@ -41,7 +41,7 @@ export interface UsedGlobals {
 
 export class ScriptCache {
   /** Maximum number of cached scripts that were only sent with EVAL. */
-  readonly #limit: number;
+  readonly #maxEvictable: number;
   /** All cached scripts, in load order. */
   readonly #bySource = new Map<string, Script>();
   readonly #bySha = new Map<string, Script>();
@@ -52,13 +52,13 @@ export class ScriptCache {
   readonly #unhashed = new Set<Script>();
   /** Evictable scripts (sent only with EVAL), least recently used first. Empty if there is no limit. */
   readonly #evictable = new Set<Script>();
-  /** Scripts that `rest` has hidden from clients, by source. Their compiled code is reused if they are sent again. */
+  /** Scripts that `hideAll` has hidden from clients, by source. Their compiled code is reused if they are sent again. */
   readonly #hidden = new Map<string, Script>();
   #sourceBytes = 0;
-  #evicted = 0;
+  #evictedCount = 0;
 
   constructor(limit: number) {
-    this.#limit = limit;
+    this.#maxEvictable = limit;
   }
 
   get count(): number {
@@ -71,8 +71,8 @@ export class ScriptCache {
   }
 
   /** Number of scripts evicted because the cache was full. */
-  get evicted(): number {
-    return this.#evicted;
+  get evictedCount(): number {
+    return this.#evictedCount;
   }
 
   /** The cached scripts, in load order. */
@@ -100,16 +100,16 @@ export class ScriptCache {
     this.#unhashed.add(script);
     this.#bySource.set(script.source, script);
     this.#sourceBytes += script.source.length;
-    if (this.#limit === Number.POSITIVE_INFINITY) return;
+    if (this.#maxEvictable === Number.POSITIVE_INFINITY) return;
     for (const oldest of this.#evictable) {
-      if (this.#evictable.size < this.#limit) break;
+      if (this.#evictable.size < this.#maxEvictable) break;
       this.#evict(oldest);
     }
     this.#evictable.add(script);
   }
 
   /** Protects a script from eviction until the next flush. */
-  keep(script: Script): void {
+  pin(script: Script): void {
     this.#evictable.delete(script);
   }
 
@@ -117,7 +117,7 @@ export class ScriptCache {
    * Empties the cache as far as clients can tell, like `clear`, but keeps the compiled code so that a script that is
    * sent again needn't be recompiled.
    */
-  rest(): void {
+  hideAll(): void {
     const known = [...this.#hidden, ...this.#bySource];
     this.clear();
     for (const [source, script] of known) this.#hidden.set(source, script);
@@ -159,6 +159,6 @@ export class ScriptCache {
     if (!this.#unhashed.delete(script)) this.#bySha.delete(script.sha());
     this.#bySource.delete(script.source);
     this.#sourceBytes -= script.source.length;
-    this.#evicted++;
+    this.#evictedCount++;
   }
 }

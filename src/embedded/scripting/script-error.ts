@@ -10,13 +10,13 @@ import {
   type LuaValue,
   type LuaVm,
 } from '../../vm/index.ts';
-import { isText, objectReply, textOf } from './error-object.ts';
-import { errorLine } from './from-lua.ts';
+import { errFieldToMessage, errorObjectToReply, isStringOrNumber } from './error-object.ts';
+import { toSingleLine } from './from-lua.ts';
 import type { ScriptCompat } from './host.ts';
-import { sourceOf } from './sandbox.ts';
+import { formatErrorSource } from './sandbox.ts';
 
 /** Creates the kind of error that the `redis.*` functions raise: a table with the message in its `err` field. */
-export function failure(text: string): LuaError {
+export function redisApiError(text: string): LuaError {
   return new LuaError(fieldTable('err', bytes(text)));
 }
 
@@ -31,21 +31,26 @@ interface FailedScript {
  * Builds the reply `<message> script: <name>, on @user_script:<line>.`, where the name is a script's SHA1 or a
  * function's name. If a builtin was registered as the function, there is no line and the reply is just the message.
  */
-export function failureReply(vm: LuaVm, error: LuaError, { name, body, compat }: FailedScript): ErrorReply {
+export function buildFailureReply(
+  vm: LuaVm,
+  error: LuaError,
+  { name, body, compat }: FailedScript,
+): ErrorReply {
   const who = compat.omitsScriptName ? '' : `${name}, `;
   const { value, position } = error;
   if (value instanceof LuaTable && (value.metatable !== undefined || value.readonly))
-    return objectReply(vm, error, who);
-  const location = `${sourceOf(position)}:${position?.line ?? -1}`;
+    return errorObjectToReply(vm, error, who);
+  const location = `${formatErrorSource(position)}:${position?.line ?? -1}`;
   const where = position === undefined && body.isBuiltin ? '' : ` script: ${who}on ${location}.`;
   const isCounted = value instanceof LuaTable && value.get('ignore_error_stats_update') === true;
-  const isUnknown = compat.namesUnknownErrors && value instanceof LuaTable && !isText(value.get('err'));
-  const text = isUnknown ? 'ERR unknown error' : messageOf(vm, value);
-  return new ErrorReply(errorLine(untilNul(text) + where), isCounted);
+  const isUnknown =
+    compat.namesUnknownErrors && value instanceof LuaTable && !isStringOrNumber(value.get('err'));
+  const text = isUnknown ? 'ERR unknown error' : errorValueToMessage(vm, value);
+  return new ErrorReply(toSingleLine(untilNul(text) + where), isCounted);
 }
 
 /** Converts an error value to a message, as redis-server does. */
-export function messageOf(vm: LuaVm, value: LuaValue): string {
-  if (value instanceof LuaTable) return textOf(vm, value.get('err'));
-  return `ERR ${vm.host.rawText(value)}`;
+export function errorValueToMessage(vm: LuaVm, value: LuaValue): string {
+  if (value instanceof LuaTable) return errFieldToMessage(vm, value.get('err'));
+  return `ERR ${vm.host.rawToString(value)}`;
 }

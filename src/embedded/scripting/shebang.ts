@@ -4,7 +4,7 @@ import { oneLine, untilNul } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import type { ServerVersion } from '../../base/version.ts';
-import { flagNamed, type ScriptFlag } from './flag.ts';
+import { findScriptFlag, type ScriptFlag } from './flag.ts';
 import type { ScriptCompat } from './host.ts';
 
 /** A script's parsed shebang line and remaining source. */
@@ -16,7 +16,7 @@ export interface ParsedShebang {
    * True if there is no shebang. The server then checks each command that the script calls, instead of the whole script
    * up front.
    */
-  readonly isCompat: boolean;
+  readonly lacksShebang: boolean;
 }
 
 const NO_FLAGS: ReadonlySet<ScriptFlag> = new Set();
@@ -54,10 +54,10 @@ export function parseShebang(
   source: ByteString,
   { product, joinsQuotedWords, acceptsKeyLocking = false }: ShebangRules = { product: 'redis' },
 ): ParsedShebang {
-  if (!hasShebang(source)) return { body: source, flags: NO_FLAGS, isCompat: true };
+  if (!hasShebang(source)) return { body: source, flags: NO_FLAGS, lacksShebang: true };
   const head = splitFirstLine(source);
   if (head === undefined) throw INVALID_SHEBANG;
-  const words = splitArguments(head.line, { goesOn: joinsQuotedWords === true });
+  const words = splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords === true });
   if (words === undefined) throw INVALID_ENGINE;
   const [engine = EMPTY, ...options] = words;
   const isLua = product === 'valkey' ? /^#!lua$/i.test(engine) : engine === '#!lua';
@@ -70,7 +70,7 @@ export function parseShebang(
         ? `Could not find scripting engine '${engine.slice('#!'.length)}'`
         : `Unexpected engine in script shebang: ${engine}`,
     );
-  return { body: head.body, flags, isCompat: false };
+  return { body: head.body, flags, lacksShebang: false };
 }
 
 function readOption(option: string): readonly string[] {
@@ -80,7 +80,7 @@ function readOption(option: string): readonly string[] {
 }
 
 function readFlag(name: string, acceptsKeyLocking: boolean): ScriptFlag {
-  const flag = flagNamed(name, acceptsKeyLocking);
+  const flag = findScriptFlag(name, acceptsKeyLocking);
   if (flag === undefined) throw unexpectedFlag(name);
   return flag;
 }

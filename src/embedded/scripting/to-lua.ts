@@ -4,7 +4,7 @@
  */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { BYTES, workMeter } from '../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/work-meter.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import {
@@ -32,7 +32,7 @@ import { stopForMemory } from './run-budget.ts';
 const TABLE_BYTES = 256;
 
 function reserveHeap(size: number): void {
-  if (!workMeter.fits(size)) stopForMemory();
+  if (!allocationMeter.tryReserve(size)) stopForMemory();
 }
 
 /** Converts a reply with the types of RESP2 or RESP3. */
@@ -41,18 +41,18 @@ export function toLua(reply: Reply, resp: 2 | 3): LuaValue {
   if (reply === null) return resp === 2 ? false : undefined;
   if (typeof reply === 'bigint') return Number(reply);
   if (typeof reply === 'boolean') return resp === 3 ? reply : reply ? 1 : 0;
-  if (isArrayReply(reply)) return replyTable(reply, resp);
+  if (isArrayReply(reply)) return repliesToTable(reply, resp);
   // Most writes reply with a status, so it is checked before the general case.
   return reply instanceof Status ? fieldTable('ok', reply.text) : taggedToLua(reply, resp);
 }
 
 /** Like `toLua`, for server versions that format doubles with the fewest digits needed. */
-export function toLuaShortened(reply: Reply, resp: 2 | 3): LuaValue {
+export function toLuaWithShortDoubles(reply: Reply, resp: 2 | 3): LuaValue {
   return toLua(resp === 2 ? shortenDoubles(reply) : reply, resp);
 }
 
 function shortenDoubles(reply: Reply): Reply {
-  reserveHeap(Array.isArray(reply) ? reply.length * BYTES.slot : BYTES.object);
+  reserveHeap(Array.isArray(reply) ? reply.length * ESTIMATED_BYTES.slot : ESTIMATED_BYTES.object);
   if (reply instanceof Double) return reply.text ?? formatShortest(reply.value);
   if (Array.isArray(reply)) return reply.map(shortenDoubles);
   return reply instanceof MapReply ? reply.flat.map(shortenDoubles) : reply;
@@ -67,17 +67,17 @@ function taggedToLua(reply: Exclude<TaggedReply, Status>, resp: 2 | 3): LuaValue
     case 'double':
       return resp === 2 ? (reply.text ?? formatG(reply.value, 17)) : fieldTable('double', reply.value);
     case 'map':
-      return resp === 2 ? replyTable(reply.flat, 2) : fieldTable('map', mapTable(reply));
+      return resp === 2 ? repliesToTable(reply.flat, 2) : fieldTable('map', mapToTable(reply));
     case 'set':
-      return resp === 2 ? replyTable(reply.items, 2) : fieldTable('set', setTable(reply));
+      return resp === 2 ? repliesToTable(reply.items, 2) : fieldTable('set', setToTable(reply));
     case 'push':
-      return replyTable(reply.items, resp);
+      return repliesToTable(reply.items, resp);
     case 'verbatim':
-      return resp === 2 ? reply.text : fieldTable('verbatim_string', verbatimTable(reply));
+      return resp === 2 ? reply.text : fieldTable('verbatim_string', verbatimToTable(reply));
     case 'big-number':
       return resp === 2 ? reply.digits : fieldTable('big_number', reply.digits);
     case 'sequence':
-      return replyTable(reply.replies, resp);
+      return repliesToTable(reply.replies, resp);
     case 'attributed':
       return toLua(reply.reply, resp);
     case 'null-array':
@@ -87,9 +87,9 @@ function taggedToLua(reply: Exclude<TaggedReply, Status>, resp: 2 | 3): LuaValue
   return reply satisfies never;
 }
 
-function replyTable(items: readonly Reply[], resp: 2 | 3): LuaTable {
+function repliesToTable(items: readonly Reply[], resp: 2 | 3): LuaTable {
   const { length } = items;
-  reserveHeap(TABLE_BYTES + length * BYTES.pushed);
+  reserveHeap(TABLE_BYTES + length * ESTIMATED_BYTES.pushed);
   const table = new LuaTable(listSize(length));
   const { array } = table;
   let hasNil = false;
@@ -99,29 +99,29 @@ function replyTable(items: readonly Reply[], resp: 2 | 3): LuaTable {
     else if (i < array.length) array[i] = value;
     else table.setNumber(i, value);
   }
-  return hasNil && !preallocatesArrays() ? setOneByOne(table, length) : table;
+  return hasNil && !preallocatesArrays() ? copyIncrementally(table, length) : table;
 }
 
 /**
  * Copies an array into a new table, setting one element at a time. This is needed if the array contains nils, because
  * the result of `#` then depends on how the table grew.
  */
-function setOneByOne(list: LuaTable, length: number): LuaTable {
+function copyIncrementally(list: LuaTable, length: number): LuaTable {
   const table = new LuaTable();
   for (let i = 1; i <= length; i++) table.setNumber(i, list.getNumber(i));
   return table;
 }
 
-function mapTable({ flat }: MapReply): LuaTable {
-  reserveHeap(flat.length * BYTES.object);
+function mapToTable({ flat }: MapReply): LuaTable {
+  reserveHeap(flat.length * ESTIMATED_BYTES.object);
   const table = new LuaTable();
   for (let i = 0; i + 1 < flat.length; i += 2)
     setUnlessNil(table, flat[i] as Reply, toLua(flat[i + 1] as Reply, 3));
   return table;
 }
 
-function setTable({ items }: SetReply): LuaTable {
-  reserveHeap(items.length * 2 * BYTES.object);
+function setToTable({ items }: SetReply): LuaTable {
+  reserveHeap(items.length * 2 * ESTIMATED_BYTES.object);
   const table = new LuaTable();
   for (const item of items) setUnlessNil(table, item, true);
   return table;
@@ -133,7 +133,7 @@ function setUnlessNil(table: LuaTable, key: Reply, value: LuaValue): void {
   if (luaKey !== undefined) table.set(luaKey, value);
 }
 
-function verbatimTable(reply: Verbatim): LuaTable {
+function verbatimToTable(reply: Verbatim): LuaTable {
   const table = new LuaTable();
   table.set(bytes('string'), reply.text);
   table.set(bytes('format'), bytes(reply.format) as ByteString);
@@ -141,11 +141,11 @@ function verbatimTable(reply: Verbatim): LuaTable {
 }
 
 /** Builds the KEYS table. */
-export function keyTable({ argv, firstKey, firstArg }: ScriptArguments): LuaTable {
+export function buildKeysTable({ argv, firstKey, firstArg }: ScriptArguments): LuaTable {
   return listTable(argv, firstKey, firstArg);
 }
 
 /** Builds the ARGV table. */
-export function argTable({ argv, firstArg }: ScriptArguments): LuaTable {
+export function buildArgvTable({ argv, firstArg }: ScriptArguments): LuaTable {
   return listTable(argv, firstArg, argv.length);
 }

@@ -1,5 +1,5 @@
 /** The simulated network between in-process servers and sentinels. Tests can cut and heal its links. */
-import { CutLinks } from '../../base/partition.ts';
+import { NetworkPartitions } from '../../base/partition.ts';
 
 /** A server or a sentinel. */
 export interface Endpoint {
@@ -9,22 +9,22 @@ export interface Endpoint {
 }
 
 export class Network {
-  readonly #cuts = new CutLinks();
+  readonly #cutLinks = new NetworkPartitions();
 
   /** Whether both endpoints are running and the link between them is intact. */
   connects(a: Endpoint, b: Endpoint): boolean {
-    return a.isRunning && b.isRunning && !this.#cuts.isCut(nameOf(a), nameOf(b));
+    return a.isRunning && b.isRunning && !this.#cutLinks.isCut(formatAddress(a), formatAddress(b));
   }
 
   cut(a: Endpoint, b: Endpoint): void {
-    this.#cuts.cut(nameOf(a), nameOf(b));
+    this.#cutLinks.cut(formatAddress(a), formatAddress(b));
   }
 
   heal(): void {
-    this.#cuts.heal();
+    this.#cutLinks.heal();
   }
 }
 
-export function nameOf({ host, port }: Pick<Endpoint, 'host' | 'port'>): string {
+export function formatAddress({ host, port }: Pick<Endpoint, 'host' | 'port'>): string {
   return `${host}:${port}`;
 }

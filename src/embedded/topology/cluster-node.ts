@@ -1,7 +1,7 @@
 /** Defines `ClusterNode`, one node of a `Cluster`, which tests can kill, restart and inspect. */
 
 import { bytes } from '../../base/bytes.ts';
-import type { FormerLocal } from '../../base/deprecated-member.ts';
+import type { DeprecatedLocalMember } from '../../base/deprecated-member.ts';
 import { LocalNode } from '../cluster/local-node.ts';
 import type { Bus } from '../cluster/node/bus.ts';
 import type { ClusterState } from '../cluster/state/cluster-state.ts';
@@ -12,8 +12,8 @@ import {
   keepsData,
   type ListeningEngine,
   type RestartOptions,
-  recover,
-  type ServerParts,
+  recoverData,
+  type ServerContext,
   startServer,
 } from './server.ts';
 
@@ -26,14 +26,14 @@ export interface ClusterAddress {
 }
 
 /** The state and settings that all nodes of a cluster share. */
-export interface ClusterParts extends ServerParts {
+export interface ClusterContext extends ServerContext {
   readonly bus: Bus;
   readonly nodeTimeoutMs: number;
 }
 
 /** Starts a node's engine. `recovered` is called before it listens, to restore the data from before a crash. */
 export function startEngine(
-  parts: ClusterParts,
+  parts: ClusterContext,
   { port, recovered }: { readonly port: number; readonly recovered?: (engine: Engine) => void },
 ): Promise<ListeningEngine> {
   return startServer(parts, {
@@ -48,7 +48,7 @@ export function startEngine(
 /** The objects that exist only while a node is running. */
 interface RunningNode {
   readonly engine: Engine;
-  readonly local: LocalNode;
+  readonly localNode: LocalNode;
 }
 
 /**
@@ -68,7 +68,7 @@ export class ClusterNode {
   readonly host: string;
   /** The TCP port. */
   readonly port: number;
-  readonly #parts: ClusterParts;
+  readonly #context: ClusterContext;
   #engine: Engine;
   /** The state that redis-server would keep in nodes.conf. */
   readonly #state: ClusterState;
@@ -76,13 +76,13 @@ export class ClusterNode {
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, state: ClusterState, parts: ClusterParts) {
+  constructor({ engine, port }: ListeningEngine, state: ClusterState, parts: ClusterContext) {
     this.#engine = engine;
     this.#state = state;
-    this.#parts = parts;
+    this.#context = parts;
     this.host = parts.host;
     this.port = port;
-    this.#run();
+    this.#startLocalNode();
   }
 
   /** The node's ID, as returned by `CLUSTER MYID`. */
@@ -115,7 +115,7 @@ export class ClusterNode {
 
   /** @internal The part that talks to other nodes; undefined while the node is down. */
   get local(): LocalNode | undefined {
-    return this.#running?.local;
+    return this.#running?.localNode;
   }
 
   /** Options that connect ioredis to this node alone, without a socket, or `undefined` while the node is down. */
@@ -126,7 +126,7 @@ export class ClusterNode {
   /** Delays replication from the node's master by `ms` milliseconds. Call it with 0 to remove the delay. */
   lag(ms: number): void {
     this.#lagMs = ms;
-    this.#running?.local.role.lag(ms);
+    this.#running?.localNode.role.setLag(ms);
   }
 
   /** Simulates a crash. Connections break, and the other nodes notice after `nodeTimeoutMs`. */
@@ -134,8 +134,8 @@ export class ClusterNode {
     const running = this.#running;
     if (running === undefined) return;
     this.#running = undefined;
-    running.local.leave();
-    await this.#parts.runsOn.close(running.engine);
+    running.localNode.leave();
+    await this.#context.runsOn.close(running.engine);
   }
 
   /**
@@ -148,31 +148,31 @@ export class ClusterNode {
   async restart(options: RestartOptions = {}): Promise<void> {
     const isKept = keepsData(options);
     await this.kill();
-    const { engine } = await startEngine(this.#parts, {
+    const { engine } = await startEngine(this.#context, {
       port: this.port,
-      recovered: (engine) => recover(engine, this.#engine.core, isKept),
+      recovered: (engine) => recoverData(engine, this.#engine.core, isKept),
     });
     this.#engine = engine;
-    this.#state.restart(this.#parts.world.nowMs());
-    this.#run();
+    this.#state.restart(this.#context.world.nowMs());
+    this.#startLocalNode();
     // Run two cluster ticks. In the first, the node pings the other nodes. In the second, it knows whether it may serve
     // its slots.
     for (let turn = 0; turn < 2; turn++) {
-      this.#running?.local.tick();
-      this.#parts.bus.deliver();
+      this.#running?.localNode.tick();
+      this.#context.bus.deliver();
     }
   }
 
-  #run(): void {
+  #startLocalNode(): void {
     const engine = this.#engine;
-    const local = new LocalNode(engine.core, this.#state, this.#parts.bus);
-    local.role.lag(this.#lagMs);
-    this.#running = { engine, local };
+    const localNode = new LocalNode(engine.core, this.#state, this.#context.bus);
+    localNode.role.setLag(this.#lagMs);
+    this.#running = { engine, localNode };
     engine.core.onShutDown = () => void this.kill();
   }
 }
 
-export interface ClusterNode extends FormerLocal {}
+export interface ClusterNode extends DeprecatedLocalMember {}
 
 /** Builds the address that a node announces. */
 export function nodeAddress(host: string, port: number): NodeAddress {

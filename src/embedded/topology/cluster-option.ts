@@ -5,8 +5,8 @@ import {
   checkRange,
   GROUP_OPTION_NAMES,
   type GroupOptions,
-  type GroupPlan,
   MAX_NODES,
+  type ResolvedGroupOptions,
   readGroupOptions,
 } from './option.ts';
 
@@ -37,14 +37,14 @@ export interface ClusterOptions extends GroupOptions {
   readonly nodeTimeoutMs?: number;
 }
 
-const NAMES = optionNames<ClusterOptions>({
+const OPTION_NAMES = optionNames<ClusterOptions>({
   masters: true,
   replicas: true,
   announce: true,
   nodeTimeoutMs: true,
   ...GROUP_OPTION_NAMES,
 });
-const ALIASES = {
+const OPTION_ALIASES = {
   nodes: 'masters',
   size: 'masters',
   timeout: 'nodeTimeoutMs',
@@ -59,10 +59,11 @@ const ALIASES = {
  */
 export function readClusterOptions(
   options: ClusterOptions,
-): GroupPlan & Required<Pick<ClusterOptions, 'masters' | 'replicas' | 'announce' | 'nodeTimeoutMs'>> {
-  checkOptions(options, NAMES, { what: 'Cluster.start', aliases: ALIASES });
+): ResolvedGroupOptions &
+  Required<Pick<ClusterOptions, 'masters' | 'replicas' | 'announce' | 'nodeTimeoutMs'>> {
+  checkOptions(options, OPTION_NAMES, { ownerName: 'Cluster.start', aliases: OPTION_ALIASES });
   const { masters = 3, replicas = 0, nodeTimeoutMs = 100, announce = {} } = options;
-  checkOptions(announce, ['host', 'port'], { what: "Cluster.start's announce" });
+  checkOptions(announce, ['host', 'port'], { ownerName: "Cluster.start's announce" });
   checkRange('masters', masters, [0, MAX_NODES]);
   checkRange('replicas', replicas, [0, MAX_NODES]);
   checkClusterSize(masters, replicas);
@@ -71,12 +72,12 @@ export function readClusterOptions(
 }
 
 /** Every node keeps a record of every other node, which takes about this much heap (measured with 300 nodes). */
-const BYTES_PER_PAIR = 800;
+const BYTES_PER_NODE_PAIR = 800;
 
 /** @throws RangeError if such a cluster would fill the heap, which aborts the process */
 export function checkClusterSize(masters: number, replicas: number): void {
   const nodes = masters * (1 + replicas);
-  const bytes = nodes ** 2 * BYTES_PER_PAIR;
+  const bytes = nodes ** 2 * BYTES_PER_NODE_PAIR;
   if (bytes > MAX_UNCHECKED_BYTES && heapRoomBytes(bytes) < bytes)
     throw new RangeError(
       `a cluster of ${nodes} nodes (${masters} masters with ${replicas} replicas each) does not fit into the Node.js heap: use fewer nodes`,

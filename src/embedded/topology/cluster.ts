@@ -3,20 +3,24 @@ import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Timer } from '../../base/world.ts';
 import { TICK_MS } from '../cluster/gossip/tick.ts';
 import { Bus } from '../cluster/node/bus.ts';
-import { initialStates, type PlannedNode, singleNodeState } from '../cluster/node/initial-state.ts';
+import {
+  createInitialStates,
+  createSingleNodeState,
+  type PlannedNode,
+} from '../cluster/node/initial-state.ts';
 import { advanceClock } from '../engine/option/engine-option.ts';
-import { type Host, TCP_HOST } from '../engine/server-host.ts';
+import { type ServerHost, TCP_HOST } from '../engine/server-host.ts';
 import {
   type ClusterAddress,
+  type ClusterContext,
   ClusterNode,
-  type ClusterParts,
   nodeAddress,
   startEngine,
 } from './cluster-node.ts';
 import { type ClusterOptions, readClusterOptions } from './cluster-option.ts';
-import { type IoredisCluster, ioredisCluster } from './ioredis-connector.ts';
+import { buildIoredisClusterOptions, type IoredisCluster } from './ioredis-connector.ts';
 import type { ListeningEngine } from './server.ts';
-import { readSlot, SlotMove } from './slot-move.ts';
+import { resolveSlot, SlotMove } from './slot-move.ts';
 
 const ID_BYTES = 20;
 
@@ -57,13 +61,13 @@ export interface FailoverOptions {
  */
 export class Cluster {
   readonly #nodes: ClusterNode[];
-  readonly #parts: ClusterParts;
+  readonly #context: ClusterContext;
   #timer: Timer | undefined;
 
-  private constructor(nodes: readonly ClusterNode[], parts: ClusterParts) {
+  private constructor(nodes: readonly ClusterNode[], parts: ClusterContext) {
     this.#nodes = [...nodes];
-    this.#parts = parts;
-    this.#schedule();
+    this.#context = parts;
+    this.#scheduleTick();
   }
 
   /** All nodes, beginning with those that started as masters. */
@@ -82,11 +86,11 @@ export class Cluster {
    * await using cluster = await Cluster.start({ masters: 3, replicas: 1, port: 7000 });
    * ```
    */
-  static async start(options: ClusterOptions = {}, runsOn: Host = TCP_HOST): Promise<Cluster> {
+  static async start(options: ClusterOptions = {}, runsOn: ServerHost = TCP_HOST): Promise<Cluster> {
     const { masters, replicas, port, announce, ...shared } = readClusterOptions(options);
     const parts = { ...shared, bus: new Bus(), runsOn };
     const count = masters * (1 + replicas);
-    const engines = await startAll(parts, { count, port });
+    const engines = await startEngines(parts, { count, port });
     const planned = engines.map(
       (engine, index): PlannedNode => ({
         id: bytes(parts.world.randomName(ID_BYTES)),
@@ -97,7 +101,7 @@ export class Cluster {
         master: index < masters ? undefined : index % masters,
       }),
     );
-    const states = initialStates(planned, parts.world.nowMs());
+    const states = createInitialStates(planned, parts.world.nowMs());
     const nodes = states.map(
       (state, index) => new ClusterNode(engines[index] as ListeningEngine, state, parts),
     );
@@ -120,7 +124,7 @@ export class Cluster {
    * ```
    */
   ioredis(): IoredisCluster {
-    return ioredisCluster(this.nodes, this.#parts.password);
+    return buildIoredisClusterOptions(this.nodes, this.#context.password);
   }
 
   /**
@@ -132,7 +136,7 @@ export class Cluster {
    * ```
    */
   nodeRedis(): NodeRedisCluster {
-    const { password } = this.#parts;
+    const { password } = this.#context;
     const rootNodes = this.nodes.map(({ host, port }) => ({ url: `redis://${host}:${port}` }));
     return password === '' ? { rootNodes } : { rootNodes, defaults: { password } };
   }
@@ -149,7 +153,7 @@ export class Cluster {
    * ```
    */
   masterOf(key: string | number): ClusterNode {
-    const slot = readSlot(key);
+    const slot = resolveSlot(key);
     const claimants = this.nodes.filter(({ local }) => local?.owns(slot));
     const [node] = claimants.sort((a, b) => epochOf(b) - epochOf(a));
     if (node === undefined) throw new Error(`no running node is the master of slot ${slot}`);
@@ -178,7 +182,7 @@ export class Cluster {
    * ```
    */
   moveSlot(slot: number | string, to: ClusterNode): SlotMove {
-    return new SlotMove(readSlot(slot), this.masterOf(slot), to);
+    return new SlotMove(resolveSlot(slot), this.masterOf(slot), to);
   }
 
   /**
@@ -200,7 +204,7 @@ export class Cluster {
     if (best?.local === undefined)
       throw new Error(`${node.host}:${node.port} has no running replica to promote`);
     best.local.takeOver(loseLastMs);
-    this.#parts.bus.deliver();
+    this.#context.bus.deliver();
     return best;
   }
 
@@ -215,13 +219,13 @@ export class Cluster {
    * ```
    */
   cut(a: ClusterNode, b: ClusterNode): void {
-    this.#parts.bus.cut(a.announced, b.announced);
+    this.#context.bus.cut(a.announced, b.announced);
     this.#updateRoles();
   }
 
   /** Removes all network partitions. */
   heal(): void {
-    this.#parts.bus.heal();
+    this.#context.bus.heal();
     this.#updateRoles();
   }
 
@@ -232,7 +236,7 @@ export class Cluster {
    * @throws TypeError unless the cluster was started with `clock: 'manual'`.
    */
   advance(ms: number): void {
-    advanceClock(this.#parts.world, ms);
+    advanceClock(this.#context.world, ms);
   }
 
   /**
@@ -240,11 +244,11 @@ export class Cluster {
    * With `masters: 0`, you can build a whole cluster this way. Without a `port`, it listens on a free one.
    */
   async addNode({ port = 0 }: { readonly port?: number } = {}): Promise<ClusterNode> {
-    const { world, host } = this.#parts;
-    const engine = await startEngine(this.#parts, { port });
+    const { world, host } = this.#context;
+    const engine = await startEngine(this.#context, { port });
     const id = bytes(world.randomName(ID_BYTES));
-    const state = singleNodeState({ id, address: nodeAddress(host, engine.port) }, world.nowMs());
-    const node = new ClusterNode(engine, state, this.#parts);
+    const state = createSingleNodeState({ id, address: nodeAddress(host, engine.port) }, world.nowMs());
+    const node = new ClusterNode(engine, state, this.#context);
     this.#nodes.push(node);
     return node;
   }
@@ -265,11 +269,11 @@ export class Cluster {
     for (const { local } of this.#nodes) local?.updateRole();
   }
 
-  #schedule(): void {
-    this.#timer = this.#parts.world.setTimer(() => {
-      this.#schedule();
+  #scheduleTick(): void {
+    this.#timer = this.#context.world.setTimer(() => {
+      this.#scheduleTick();
       for (const { local } of this.nodes) local?.tick();
-      this.#parts.bus.deliver();
+      this.#context.bus.deliver();
     }, TICK_MS);
   }
 }
@@ -283,8 +287,8 @@ function offsetOf({ local }: ClusterNode): number {
 }
 
 /** Starts engines concurrently, on consecutive or free ports. If one can't listen, all are closed. */
-async function startAll(
-  parts: ClusterParts,
+async function startEngines(
+  parts: ClusterContext,
   { count, port }: { readonly count: number; readonly port: number },
 ): Promise<readonly ListeningEngine[]> {
   const started = await Promise.allSettled(

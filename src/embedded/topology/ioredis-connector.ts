@@ -22,16 +22,19 @@ interface Connector {
   disconnect(): void;
 }
 
-export function ioredisCluster(nodes: readonly ConnectableNode[], password: string): IoredisCluster {
+export function buildIoredisClusterOptions(
+  nodes: readonly ConnectableNode[],
+  password: string,
+): IoredisCluster {
   return [
     nodes.map(({ host, port }) => ({ host, port })),
-    { redisOptions: { Connector: connectorTo(nodes), ...(password !== '' && { password }) } },
+    { redisOptions: { Connector: createNodeConnector(nodes), ...(password !== '' && { password }) } },
   ];
 }
 
 /** Returns a connector that finds each node by its announced port, or else by its real one. */
-function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAddress) => Connector {
-  return ioredisConnector(({ port }) => {
+function createNodeConnector(nodes: readonly ConnectableNode[]): new (address: ClusterAddress) => Connector {
+  return createIoredisConnector(({ port }) => {
     const node =
       nodes.find(({ announced }) => announced.port === port) ?? nodes.find((each) => each.port === port);
     return node?.client && new node.client.Connector();
@@ -42,7 +45,7 @@ function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAd
  * Returns an ioredis connector class that calls `find` for each connection. If `find` returns undefined, the connection
  * is refused.
  */
-export function ioredisConnector(
+export function createIoredisConnector(
   find: (address: ClusterAddress) => Connector | undefined,
 ): new (
   address: ClusterAddress,

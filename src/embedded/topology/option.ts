@@ -1,7 +1,7 @@
 /** The options that `Cluster` and `ReplicaSet` have in common. */
 import type { World } from '../../base/world.ts';
 import type { ConfigOption } from '../engine/option/config-option.ts';
-import { type EngineOptions, worldOf } from '../engine/option/engine-option.ts';
+import { createWorld, type EngineOptions } from '../engine/option/engine-option.ts';
 
 /** Options for both `Cluster.start` and `ReplicaSet.start`. The engine options apply to every server. */
 export interface GroupOptions
@@ -33,7 +33,7 @@ export const GROUP_OPTION_NAMES = {
 export const MAX_NODES = 1000;
 export const MAX_PORT = 65_535;
 
-export interface GroupPlan {
+export interface ResolvedGroupOptions {
   readonly host: string;
   readonly port: number;
   readonly password: string;
@@ -43,10 +43,10 @@ export interface GroupPlan {
 }
 
 /** Validates the shared options and fills in defaults. @throws RangeError for a number out of range */
-export function readGroupOptions(options: GroupOptions): GroupPlan {
+export function readGroupOptions(options: GroupOptions): ResolvedGroupOptions {
   const { host = '127.0.0.1', port = 0, password = '', config = {}, compat = {} } = options;
   checkRange('port', port, [0, MAX_PORT]);
-  return { host, port, password, config, compat, world: worldOf(options) };
+  return { host, port, password, config, compat, world: createWorld(options) };
 }
 
 /** @throws RangeError unless `value` is an integer within the range */

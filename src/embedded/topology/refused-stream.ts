@@ -3,8 +3,8 @@
  * refused, because that makes ioredis try another node. If the connector returned no stream, ioredis wouldn't.
  */
 import { EventEmitter } from 'node:events';
-import { nextTurn } from '../../base/event-loop.ts';
-import { connectionRefused } from '../network/refused-connection.ts';
+import { realSetImmediate } from '../../base/event-loop.ts';
+import { connectionRefusedError } from '../network/refused-connection.ts';
 
 export class RefusedStream extends EventEmitter {
   connecting = true;
@@ -13,10 +13,10 @@ export class RefusedStream extends EventEmitter {
 
   constructor(host: string, port: number) {
     super();
-    nextTurn(() => {
+    realSetImmediate(() => {
       this.connecting = false;
       this.destroyed = true;
-      this.emit('error', connectionRefused({ host, port }));
+      this.emit('error', connectionRefusedError({ host, port }));
       this.emit('close', true);
     });
   }

@@ -8,13 +8,13 @@ import {
   keepsData,
   type ListeningEngine,
   type RestartOptions,
-  recover,
-  type ServerParts,
+  recoverData,
+  type ServerContext,
   startServer,
 } from './server.ts';
 
 /** The state and settings that all servers of a replica set share. */
-export interface ReplicaSetParts extends ServerParts {
+export interface ReplicaSetContext extends ServerContext {
   readonly network: Network;
   /** Finds the server that listens on an address. */
   readonly nodeAt: (address: ServerAddress) => ReplicaSetNode | undefined;
@@ -41,16 +41,16 @@ export class ReplicaSetNode implements WatchedServer {
    * other.
    */
   hello: MasterConfig | undefined;
-  readonly #parts: ReplicaSetParts;
+  readonly #context: ReplicaSetContext;
   #engine: Engine;
   #isRunning = true;
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, parts: ReplicaSetParts) {
+  constructor({ engine, port }: ListeningEngine, parts: ReplicaSetContext) {
     this.host = parts.host;
     this.port = port;
-    this.#parts = parts;
+    this.#context = parts;
     this.#engine = engine;
     this.#enableInProcessReplication();
   }
@@ -85,7 +85,7 @@ export class ReplicaSetNode implements WatchedServer {
   async kill(): Promise<void> {
     if (!this.#isRunning) return;
     this.#isRunning = false;
-    await this.#parts.runsOn.close(this.#engine);
+    await this.#context.runsOn.close(this.#engine);
   }
 
   /**
@@ -96,10 +96,10 @@ export class ReplicaSetNode implements WatchedServer {
     const isKept = keepsData(options);
     await this.kill();
     const old = this.#engine.core;
-    const { engine } = await startServer(this.#parts, {
+    const { engine } = await startServer(this.#context, {
       port: this.port,
       prepare(engine) {
-        recover(engine, old, isKept);
+        recoverData(engine, old, isKept);
         engine.core.config.replicaof = old.config.replicaof;
       },
     });
@@ -155,7 +155,7 @@ export class ReplicaSetNode implements WatchedServer {
     if (master === undefined || !this.isRunning) return;
     const { core } = master.engine;
     const { link } = this.#replication;
-    const isCut = !this.#parts.network.connects(this, master);
+    const isCut = !this.#context.network.connects(this, master);
     if (link?.from !== core) {
       const address = { host: master.host, port: master.port };
       this.#replication.follow(core, { address, isCut }).lag(this.#lagMs);
@@ -172,7 +172,7 @@ export class ReplicaSetNode implements WatchedServer {
   /** The server named by the `replicaof` setting, which REPLICAOF and FAILOVER also change. */
   get #configuredMaster(): ReplicaSetNode | undefined {
     const [host = '', port] = this.#engine.core.config.replicaof.split(' ');
-    return this.#parts.nodeAt({ host, port: Number(port) });
+    return this.#context.nodeAt({ host, port: Number(port) });
   }
 
   #disconnectClients(): void {
@@ -182,6 +182,6 @@ export class ReplicaSetNode implements WatchedServer {
 
   /** Lets REPLICAOF reach the other servers of the group without a socket. */
   #enableInProcessReplication(): void {
-    this.#replication.neighbourAt = (address) => this.#parts.nodeAt(address)?.engine.core;
+    this.#replication.neighbourAt = (address) => this.#context.nodeAt(address)?.engine.core;
   }
 }

@@ -5,9 +5,9 @@ import {
   checkRange,
   GROUP_OPTION_NAMES,
   type GroupOptions,
-  type GroupPlan,
   MAX_NODES,
   MAX_PORT,
+  type ResolvedGroupOptions,
   readGroupOptions,
 } from './option.ts';
 
@@ -52,7 +52,7 @@ export interface ReplicaSetOptions extends GroupOptions {
   readonly failoverTimeoutMs?: number;
 }
 
-const NAMES = optionNames<ReplicaSetOptions>({
+const OPTION_NAMES = optionNames<ReplicaSetOptions>({
   name: true,
   replicas: true,
   sentinels: true,
@@ -62,7 +62,7 @@ const NAMES = optionNames<ReplicaSetOptions>({
   failoverTimeoutMs: true,
   ...GROUP_OPTION_NAMES,
 });
-const ALIASES = {
+const OPTION_ALIASES = {
   requirepass: 'password',
   slaves: 'replicas',
   masterName: 'name',
@@ -70,7 +70,7 @@ const ALIASES = {
   timeout: 'failoverTimeoutMs',
 };
 
-export interface ReplicaSetPlan extends GroupPlan {
+export interface ResolvedReplicaSetOptions extends ResolvedGroupOptions {
   readonly replicas: number;
   readonly sentinels: number;
   readonly sentinelPort: number;
@@ -81,8 +81,8 @@ export interface ReplicaSetPlan extends GroupPlan {
  * Validates the options and fills in defaults. @throws TypeError for an unknown name, RangeError for a number out of
  * range
  */
-export function readReplicaSetOptions(options: ReplicaSetOptions): ReplicaSetPlan {
-  checkOptions(options, NAMES, { what: 'ReplicaSet.start', aliases: ALIASES });
+export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedReplicaSetOptions {
+  checkOptions(options, OPTION_NAMES, { ownerName: 'ReplicaSet.start', aliases: OPTION_ALIASES });
   const { name = 'mymaster', replicas = 1, sentinels = 3, sentinelPort = 0 } = options;
   const { quorum = Math.floor(sentinels / 2) + 1, downAfterMs = 100, failoverTimeoutMs = 1000 } = options;
   if (!/^[\w.-]+$/.test(name))

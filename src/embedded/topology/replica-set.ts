@@ -1,11 +1,15 @@
 /** Defines `ReplicaSet`: a master, its replicas and their sentinels in one process, for tests. */
 import type { Timer, World } from '../../base/world.ts';
 import { advanceClock } from '../engine/option/engine-option.ts';
-import { type Host, TCP_HOST } from '../engine/server-host.ts';
-import type { MonitorParts, MonitorSettings } from '../sentinel/monitor/monitor.ts';
-import { type Endpoint, Network, nameOf } from '../sentinel/network.ts';
+import { type ServerHost, TCP_HOST } from '../engine/server-host.ts';
+import type { MonitorSettings, SharedMonitorState } from '../sentinel/monitor/monitor.ts';
+import { type Endpoint, formatAddress, Network } from '../sentinel/network.ts';
 import { ReplicaSetNode } from './replica-set-node.ts';
-import { type ReplicaSetOptions, type ReplicaSetPlan, readReplicaSetOptions } from './replica-set-option.ts';
+import {
+  type ReplicaSetOptions,
+  type ResolvedReplicaSetOptions,
+  readReplicaSetOptions,
+} from './replica-set-option.ts';
 import { SentinelNode } from './sentinel-node.ts';
 import { startServer } from './server.ts';
 
@@ -63,7 +67,7 @@ export class ReplicaSet {
   #timer: Timer | undefined;
 
   private constructor(
-    plan: ReplicaSetPlan,
+    plan: ResolvedReplicaSetOptions,
     parts: { nodes: readonly ReplicaSetNode[]; sentinels: readonly SentinelNode[]; network: Network },
   ) {
     this.nodes = parts.nodes;
@@ -72,7 +76,7 @@ export class ReplicaSet {
     this.#world = plan.world;
     this.#settings = plan.settings;
     this.#password = plan.password;
-    this.#schedule();
+    this.#scheduleTick();
   }
 
   /**
@@ -87,13 +91,13 @@ export class ReplicaSet {
    * await using group = await ReplicaSet.start({ name: 'cache', replicas: 2, sentinelPort: 26379 });
    * ```
    */
-  static async start(options: ReplicaSetOptions = {}, runsOn: Host = TCP_HOST): Promise<ReplicaSet> {
+  static async start(options: ReplicaSetOptions = {}, runsOn: ServerHost = TCP_HOST): Promise<ReplicaSet> {
     const plan = readReplicaSetOptions(options);
     const network = new Network();
     const nodes: ReplicaSetNode[] = [];
     const sentinels: SentinelNode[] = [];
     const nodeAt = (address: Address): ReplicaSetNode | undefined =>
-      nodes.find((node) => nameOf(node) === nameOf(address));
+      nodes.find((node) => formatAddress(node) === formatAddress(address));
     const shared = { ...plan, runsOn, network, nodeAt };
     const portAfter = (first: number, index: number): number => (first === 0 ? 0 : first + index);
     try {
@@ -103,7 +107,7 @@ export class ReplicaSet {
       }
       const [master, ...replicas] = nodes as [ReplicaSetNode, ...ReplicaSetNode[]];
       for (const replica of replicas) replica.follow(master);
-      const parts: MonitorParts = { settings: plan.settings, network, servers: nodes, sentinels };
+      const parts: SharedMonitorState = { settings: plan.settings, network, servers: nodes, sentinels };
       for (let index = 0; index < plan.sentinels; index++) {
         const address = { host: plan.host, port: portAfter(plan.sentinelPort, index) };
         const sentinel = new SentinelNode(address, {
@@ -244,9 +248,9 @@ export class ReplicaSet {
     for (const { isRunning, monitor } of this.sentinels) if (isRunning) monitor.tick();
   }
 
-  #schedule(): void {
+  #scheduleTick(): void {
     this.#timer = this.#world.setTimer(() => {
-      this.#schedule();
+      this.#scheduleTick();
       this.#tick();
     }, this.#settings.downAfterMs / CHECKS_PER_DOWN_AFTER);
   }

@@ -4,16 +4,16 @@
  */
 
 import { bytes } from '../../base/bytes.ts';
-import type { FormerMonitor } from '../../base/deprecated-member.ts';
+import type { DeprecatedMonitorMember } from '../../base/deprecated-member.ts';
 import type { World } from '../../base/world.ts';
 import type { CommandTable } from '../core/command/command-table.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
-import type { Host, Listener } from '../engine/server-host.ts';
-import { Monitor, type MonitorParts } from '../sentinel/monitor/monitor.ts';
+import type { Listener, ServerHost } from '../engine/server-host.ts';
+import { Monitor, type SharedMonitorState } from '../sentinel/monitor/monitor.ts';
 import type { MasterConfig } from '../sentinel/monitor/watched-server.ts';
-import { sentinelTable } from '../sentinel/subcommand/table.ts';
+import { createSentinelCommandTable } from '../sentinel/subcommand/table.ts';
 
 const ID_BYTES = 20;
 
@@ -30,7 +30,7 @@ export class SentinelNode {
   readonly #commands: CommandTable;
   #core: Core;
   #server: Listener | undefined;
-  readonly #runsOn: Host;
+  readonly #runsOn: ServerHost;
 
   /** @internal */
   constructor(
@@ -42,9 +42,9 @@ export class SentinelNode {
       runsOn,
     }: {
       readonly world: World;
-      readonly parts: MonitorParts;
+      readonly parts: SharedMonitorState;
       readonly config: MasterConfig;
-      readonly runsOn: Host;
+      readonly runsOn: ServerHost;
     },
   ) {
     this.host = host;
@@ -57,7 +57,7 @@ export class SentinelNode {
       config,
       publish: (channel, message) => this.#core.pubsub.publish(bytes(channel), bytes(message)),
     });
-    this.#commands = sentinelTable(this.monitor);
+    this.#commands = createSentinelCommandTable(this.monitor);
     this.#core = this.#newCore();
   }
 
@@ -94,4 +94,4 @@ export class SentinelNode {
   }
 }
 
-export interface SentinelNode extends FormerMonitor {}
+export interface SentinelNode extends DeprecatedMonitorMember {}

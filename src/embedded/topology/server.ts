@@ -1,8 +1,8 @@
 /** Starts the servers of a `Cluster` or a `ReplicaSet`, and restarts them after a crash. */
 import type { Core } from '../core/core.ts';
 import type { Engine } from '../engine/engine.ts';
-import type { Host } from '../engine/server-host.ts';
-import type { GroupPlan } from './option.ts';
+import type { ServerHost } from '../engine/server-host.ts';
+import type { ResolvedGroupOptions } from './option.ts';
 
 /** Options for restarting a node of a {@link Cluster} or a {@link ReplicaSet}. */
 export interface RestartOptions {
@@ -20,11 +20,11 @@ export interface ListeningEngine {
 }
 
 /** The settings that all servers of a group share. */
-export type ServerParts = Omit<GroupPlan, 'port'> & { readonly runsOn: Host };
+export type ServerContext = Omit<ResolvedGroupOptions, 'port'> & { readonly runsOn: ServerHost };
 
 /** Starts a server; `prepare` is called before it listens. */
 export async function startServer(
-  { runsOn, host, world, password, config, compat }: ServerParts,
+  { runsOn, host, world, password, config, compat }: ServerContext,
   { port, prepare }: { readonly port: number; readonly prepare?: (engine: Engine) => void },
 ): Promise<ListeningEngine> {
   const engine = runsOn.newEngine({ world, password, config, compat });
@@ -45,7 +45,7 @@ export function keepsData({ memory = 'kept' }: RestartOptions): boolean {
 }
 
 /** Copies the data that survived a crash into the new engine. The script cache never survives. */
-export function recover(engine: Engine, old: Core, isKept: boolean): void {
+export function recoverData(engine: Engine, old: Core, isKept: boolean): void {
   if (isKept) engine.core.copyFrom(old);
   engine.core.scripts.used?.flush();
 }

@@ -6,10 +6,10 @@ import { type ByteString, bytes } from '../../base/bytes.ts';
 import { TICK_MS } from '../cluster/gossip/tick.ts';
 import { LocalNode } from '../cluster/local-node.ts';
 import { Bus } from '../cluster/node/bus.ts';
-import { singleNodeState } from '../cluster/node/initial-state.ts';
+import { createSingleNodeState } from '../cluster/node/initial-state.ts';
 import type { ClusterState } from '../cluster/state/cluster-state.ts';
 import { busPortOf } from '../cluster/state/member.ts';
-import { rangesOf } from '../cluster/subcommand/describe.ts';
+import { assignedSlotRanges } from '../cluster/subcommand/describe.ts';
 import { newRoutingMode } from '../core/client/routing-mode.ts';
 import type { Core } from '../core/core.ts';
 
@@ -17,10 +17,10 @@ const ID_BYTES = 20;
 
 export interface SingleNodeOptions {
   readonly port: number;
-  /** The text last passed to `save`, in the format of nodes.conf. Undefined on the first start. */
-  readonly saved: string | undefined;
+  /** The text last passed to `saveConfig`, in the format of nodes.conf. Undefined on the first start. */
+  readonly savedConfig: string | undefined;
   /** Called with the node's id, epochs and slots when they have changed. */
-  readonly save: (text: string) => void;
+  readonly saveConfig: (text: string) => void;
 }
 
 /** Whether a nodes.conf lists at most one node. */
@@ -28,24 +28,27 @@ export function isSingleNodeConfig(text: string): boolean {
   return text.split('\n').filter((line) => /^[0-9a-f]{40} /.test(line)).length <= 1;
 }
 
-export function startSingleNodeCluster(core: Core, { port, saved, save }: SingleNodeOptions): void {
+export function startSingleNodeCluster(
+  core: Core,
+  { port, savedConfig, saveConfig }: SingleNodeOptions,
+): void {
   const { world } = core;
-  const id = /^[0-9a-f]{40}(?= )/m.exec(saved ?? '')?.[0] ?? world.randomName(ID_BYTES);
+  const id = /^[0-9a-f]{40}(?= )/m.exec(savedConfig ?? '')?.[0] ?? world.randomName(ID_BYTES);
   // Announce an empty IP, which tells clients to keep using the address that they connected to.
   const address = { ip: '', port, busPort: busPortOf(port), hostname: '' };
-  const state = singleNodeState({ id: bytes(id) as ByteString, address }, world.nowMs());
+  const state = createSingleNodeState({ id: bytes(id) as ByteString, address }, world.nowMs());
   state.isAlone = true;
-  if (saved !== undefined) restore(state, saved);
+  if (savedConfig !== undefined) loadNodesConf(state, savedConfig);
   const node = new LocalNode(core, state, new Bus());
   // Enable cluster routing for clients that connected while the data was loading.
   for (const session of core.clients.sessions.values()) {
     session.routing ??= newRoutingMode();
     session.refreshGuard();
   }
-  let known = saved;
+  let known = savedConfig;
   const saveChanges = (): void => {
-    const text = describe(state);
-    if (text !== known) save(text);
+    const text = formatNodesConf(state);
+    if (text !== known) saveConfig(text);
     known = text;
   };
   // Like redis-server, save the cluster state before replying, so that an acknowledged change survives a shutdown or a
@@ -61,16 +64,18 @@ export function startSingleNodeCluster(core: Core, { port, saved, save }: Single
 }
 
 /** Formats the state for nodes.conf: a line as in CLUSTER NODES, and a line with the epochs. */
-function describe(state: ClusterState): string {
+function formatNodesConf(state: ClusterState): string {
   const { id, address, configEpoch } = state.myself;
-  const slots = rangesOf(state).map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`));
+  const slots = assignedSlotRanges(state).map(({ first, last }) =>
+    first === last ? `${first}` : `${first}-${last}`,
+  );
   const place = `${address.ip}:${address.port}@${address.busPort}`;
   const words = [id, place, 'myself,master', '-', 0, 0, configEpoch, 'connected', ...slots];
   const epochs = `vars currentEpoch ${state.currentEpoch} lastVoteEpoch ${state.lastVoteEpoch}`;
   return `${words.join(' ')}\n${epochs}\n`;
 }
 
-function restore(state: ClusterState, saved: string): void {
+function loadNodesConf(state: ClusterState, saved: string): void {
   const [, , , , , , configEpoch, , ...ranges] = (saved.split('\n')[0] ?? '').split(' ');
   state.myself.configEpoch = Number(configEpoch) || 0;
   state.currentEpoch = Number(/currentEpoch (\d+)/.exec(saved)?.[1] ?? 0);

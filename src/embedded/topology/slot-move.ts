@@ -69,7 +69,7 @@ function moveKey(key: Buffer, from: Engine, to: Engine): void {
 }
 
 /** Returns the slot for a slot number or a key. @throws RangeError if the number is out of range */
-export function readSlot(slot: number | string): number {
+export function resolveSlot(slot: number | string): number {
   if (typeof slot === 'string') return hashSlotOf(fromText(slot));
   if (Number.isInteger(slot) && slot >= 0 && slot < SLOT_COUNT) return slot;
   throw new RangeError(`a slot must be a whole number from 0 to ${SLOT_COUNT - 1}, got ${slot}`);

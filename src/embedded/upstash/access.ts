@@ -7,21 +7,21 @@ import type { Core } from '../core/core.ts';
 import { RestError } from './limit.ts';
 import { splitTarget } from './request.ts';
 
-const LOOPBACK = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
+const LOOPBACK_PATTERN = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
 
 /** Whether a host name or address always means this machine. */
 export function isLoopback(host: string): boolean {
-  return LOOPBACK.test(host);
+  return LOOPBACK_PATTERN.test(host);
 }
 
 /** Returns a function that checks a request, and throws a RestError if access is denied. */
-export function accessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
+export function createAccessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
   return (request) => {
     const { origin, 'sec-fetch-site': site = 'none', host = '' } = request.headers;
     // Browsers add these headers, and a page cannot remove them. `none` means that the user typed the URL.
     if (origin !== undefined || site !== 'none')
       throw new RestError(403, 'ERR requests from web pages are not allowed');
-    if (token === undefined ? !core.users.default.isOpen : !matches(givenToken(request), token))
+    if (token === undefined ? !core.users.default.isOpen : !tokensMatch(readRequestToken(request), token))
       throw new RestError(401, 'WRONGPASS invalid or missing auth token');
     // If no auth token is configured, only accept local host names. Otherwise a web page could use DNS rebinding to
     // reach this server under the page's own host name.
@@ -30,13 +30,13 @@ export function accessCheck(core: Core, token: string | undefined): (request: In
   };
 }
 
-function givenToken({ headers: { authorization = '' }, url = '' }: IncomingMessage): string {
+function readRequestToken({ headers: { authorization = '' }, url = '' }: IncomingMessage): string {
   if (/^bearer /i.test(authorization)) return authorization.slice('bearer '.length);
   return new URLSearchParams(splitTarget(url)[1]).get('_token') ?? '';
 }
 
 /** Compares in constant time. `timingSafeEqual` would need a new Buffer for each request. */
-function matches(given: string, token: string): boolean {
+function tokensMatch(given: string, token: string): boolean {
   let difference = given.length ^ token.length;
   for (let i = 0; i < given.length; i++)
     difference |= given.charCodeAt(i) ^ token.charCodeAt(i % token.length);

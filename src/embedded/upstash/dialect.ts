@@ -10,16 +10,16 @@ import type { RestCommand } from './request.ts';
 type Argv = readonly ByteString[];
 
 /** Runs commands in order on one connection, and returns a reply for each. */
-export type Send = (commands: readonly Argv[]) => Promise<readonly Reply[]>;
+export type SendCommands = (commands: readonly Argv[]) => Promise<readonly Reply[]>;
 
 /** The Redis command to run for an Upstash command, and optionally a function that converts its reply. */
 export interface Translation {
   readonly argv: Argv;
-  readonly finish?: (reply: Reply, send: Send) => Reply | Promise<Reply>;
+  readonly finish?: (reply: Reply, send: SendCommands) => Reply | Promise<Reply>;
 }
 
 /** Commands that block, need a connection of their own, or administer the server. */
-const NOT_OVER_REST: ReadonlySet<string> = new Set(
+const COMMANDS_BLOCKED_OVER_REST: ReadonlySet<string> = new Set(
   `blpop brpop brpoplpush blmove blmpop bzpopmin bzpopmax bzmpop wait waitaof
   multi exec discard watch unwatch auth hello select quit reset
   subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe monitor
@@ -27,7 +27,7 @@ const NOT_OVER_REST: ReadonlySet<string> = new Set(
   acl config debug module shutdown save bgsave bgrewriteaof`.split(/\s+/),
 );
 
-const OUT_OF_SCOPE =
+const UNSUPPORTED_COMMAND_PATTERN =
   /^(?:(search|vector)\.|ar(?:count|del|delrange|get|getrange|grep|info|insert|lastitems|len|mget|mset|next|op|ring|scan|seek|set)$)/;
 
 /** The latest expiry of a hash field that Redis accepts, in the year 4199. */
@@ -40,10 +40,11 @@ const MAX_FIELD_EXPIRY_SECONDS = Math.floor(2 ** 46 / 1000);
 const TRANSLATORS = new Map<string, (argv: Argv) => Translation | undefined>([
   ['scan', translateScan],
   ['zrange', translateRange],
-  ['unlink', (argv) => (argv.length === 1 ? constant(0) : undefined)],
+  ['unlink', (argv) => (argv.length === 1 ? translateToFixedReply(0) : undefined)],
   [
     'copy',
-    (argv) => (argv[1] === argv[2] && (argv.length === 3 || argv.length === 4) ? constant(0) : undefined),
+    (argv) =>
+      argv[1] === argv[2] && (argv.length === 3 || argv.length === 4) ? translateToFixedReply(0) : undefined,
   ],
   // Upstash trims exactly, even when `~` allows it to approximate.
   [
@@ -65,7 +66,7 @@ export function translate(command: RestCommand): Translation | ErrorReply {
   const name = argumentAt(command, 0);
   if (!isAllowed(name, command))
     return new ErrorReply(`ERR Command "${name.toUpperCase()}" is not allowed in REST`);
-  const missing = OUT_OF_SCOPE.exec(name);
+  const missing = UNSUPPORTED_COMMAND_PATTERN.exec(name);
   if (missing !== null)
     return new ErrorReply(
       oneLine(
@@ -78,7 +79,7 @@ export function translate(command: RestCommand): Translation | ErrorReply {
 function isAllowed(name: string, argv: Argv): boolean {
   if (name === 'client') return argumentAt(argv, 1) === 'setinfo';
   if (name === 'script') return argumentAt(argv, 1) !== 'debug';
-  if (name !== 'xread' && name !== 'xreadgroup') return !NOT_OVER_REST.has(name);
+  if (name !== 'xread' && name !== 'xreadgroup') return !COMMANDS_BLOCKED_OVER_REST.has(name);
   // Look for BLOCK only among the options, which come after `GROUP group consumer` and before STREAMS.
   const options = argv.slice(name === 'xread' ? 1 : 4).map((arg) => arg.toLowerCase());
   return !options.slice(0, options.indexOf('streams')).includes('block');
@@ -88,7 +89,7 @@ function isAllowed(name: string, argv: Argv): boolean {
 function translateScan(argv: Argv): Translation {
   const at = argv.findIndex((_, i) => i >= 2 && i % 2 === 0 && argumentAt(argv, i) === 'withtype');
   if (at < 0) return { argv };
-  const finish = async (reply: Reply, send: Send): Promise<Reply> => {
+  const finish = async (reply: Reply, send: SendCommands): Promise<Reply> => {
     const [cursor, keys] = reply as readonly [ByteString, Argv];
     const types = await send(keys.map((key) => [bytes('TYPE'), key]));
     return [cursor, keys.flatMap((key, i) => [key, types[i] ?? null])];
@@ -109,7 +110,7 @@ function translateRange(argv: Argv): Translation {
   return { argv: argv.toSpliced(4 + at, 3), finish };
 }
 
-function constant(reply: Reply): Translation {
+function translateToFixedReply(reply: Reply): Translation {
   return { argv: [bytes('PING')], finish: () => reply };
 }
 

@@ -1,6 +1,6 @@
 /** Answers a `fetch` request in Upstash's REST protocol without a socket. Any token is accepted. */
 import type { Core } from '../core/core.ts';
-import { MAX_BODY_BYTES, tooLarge } from './limit.ts';
+import { MAX_BODY_BYTES, requestTooLargeError } from './limit.ts';
 import { checkMethod, parseRequest, type RestCall } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
 import { failureResponse, openEventStream, RestSession } from './rest-session.ts';
@@ -26,7 +26,7 @@ export async function fetchFromEngine(core: Core, request: Request): Promise<Res
 export async function readCall(request: Request): Promise<RestCall> {
   checkMethod(request.method);
   const body = Buffer.from(await request.arrayBuffer());
-  if (body.length > MAX_BODY_BYTES) throw tooLarge();
+  if (body.length > MAX_BODY_BYTES) throw requestTooLargeError();
   const { pathname, search } = new URL(request.url);
   return parseRequest({ target: pathname + search, headers: Object.fromEntries(request.headers), body });
 }

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Socket } from 'node:net';
 import type { Core } from '../core/core.ts';
 import { TcpListener } from '../network/listener.ts';
-import { DEFAULT_HOST, type ListenOptions, retainFilesSoon, type Server } from '../network/server.ts';
+import { DEFAULT_HOST, type ListenOptions, type Server, scheduleFilePreload } from '../network/server.ts';
 import { GrowingBuffer } from '../wire/growing-buffer.ts';
-import { accessCheck, isLoopback } from './access.ts';
-import { MAX_BODY_BYTES, tooLarge } from './limit.ts';
+import { createAccessCheck, isLoopback } from './access.ts';
+import { MAX_BODY_BYTES, requestTooLargeError } from './limit.ts';
 import { checkMethod, parseRequest } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
 import { type EventSink, failureResponse, openEventStream, RestSession } from './rest-session.ts';
@@ -26,7 +26,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     throw new TypeError(`the HTTP server needs a token to listen on ${hosts.join(' ')}`);
   if (token === undefined && !core.users.default.isOpen)
     throw new TypeError('the HTTP server needs a token, because the engine has a password');
-  const site: ServerContext = { core, checkAccess: accessCheck(core, token), idleSessions: [] };
+  const site: ServerContext = { core, checkAccess: createAccessCheck(core, token), idleSessions: [] };
   const sockets = new Set<Socket>();
   let keepsProcess = true;
   const accept = (socket: Socket): void => {
@@ -52,7 +52,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   await tcp.open({ port, hosts });
   if (tcp.port === 0)
     throw new Error(`cannot listen, because this machine has none of these addresses: ${hosts.join(' ')}`);
-  const retaining = retainFilesSoon();
+  const retaining = scheduleFilePreload();
   return {
     address: tcp.address,
     url: `http://${tcp.address}`,
@@ -101,7 +101,8 @@ async function serve(
     checkMethod(method);
     checkAccess(request);
     const call = parseRequest({ target, headers, body: await readBody(request) });
-    if (call.kind === 'stream') response.on('close', openEventStream(core, call.argv, eventSink(response)));
+    if (call.kind === 'stream')
+      response.on('close', openEventStream(core, call.argv, createEventSink(response)));
     else {
       const session = idleSessions.pop() ?? new RestSession(core);
       send(await session.run(call));
@@ -114,7 +115,7 @@ async function serve(
 
 /** Reads the request body. The promise never settles if the client disconnects before sending all of it. */
 function readBody(request: IncomingMessage): Promise<Buffer> {
-  if (Number(request.headers['content-length']) > MAX_BODY_BYTES) throw tooLarge();
+  if (Number(request.headers['content-length']) > MAX_BODY_BYTES) throw requestTooLargeError();
   return new Promise((resolve, reject) => {
     // Don't keep the chunks: a client may send millions of tiny ones, and each is an object on the heap.
     const body = new GrowingBuffer();
@@ -124,14 +125,14 @@ function readBody(request: IncomingMessage): Promise<Buffer> {
       if (length <= MAX_BODY_BYTES) body.append(chunk, 0, chunk.length, MAX_BODY_BYTES);
       else if (body.length > 0) {
         body.clear();
-        reject(tooLarge());
+        reject(requestTooLargeError());
       }
     });
     request.on('end', () => resolve(body.bytes.subarray(0, body.length)));
   });
 }
 
-function eventSink(response: ServerResponse): EventSink {
+function createEventSink(response: ServerResponse): EventSink {
   return {
     write(event) {
       if (!response.headersSent) response.writeHead(200, STREAM_HEADERS);

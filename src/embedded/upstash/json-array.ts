@@ -7,16 +7,16 @@ import { checkHeapSpace, MAX_JSON_DEPTH, RestError } from './limit.ts';
 /** A section of this size is small enough to be parsed without a look at the heap. */
 const SECTION_BYTES = 16 * 1024;
 /** Upper estimates of the heap that is needed to parse and run a command, for each JSON value and each byte. */
-const HEAP_PER_VALUE = 128;
-const HEAP_PER_BYTE = 4;
+const HEAP_BYTES_PER_VALUE = 128;
+const HEAP_BYTES_PER_INPUT_BYTE = 4;
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 /** Setting this bit turns a square bracket into the matching brace. */
-const TO_BRACE = 0x20;
-const OPEN = 0x7b;
-const CLOSE = 0x7d;
+const BRACKET_TO_BRACE_BIT = 0x20;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
 const NUMBER_START = [...Buffer.from('-0123456789')];
 const NUMBER_PART = [...Buffer.from('-0123456789.eE+')];
 
@@ -24,7 +24,7 @@ const NUMBER_PART = [...Buffer.from('-0123456789.eE+')];
 interface Section {
   readonly start: number;
   readonly end: number;
-  readonly values: number;
+  readonly valueCount: number;
 }
 
 export class JsonArray {
@@ -36,12 +36,12 @@ export class JsonArray {
   /** @throws RestError if the body is nested too deeply */
   constructor(body: Buffer, sectionBytes = SECTION_BYTES) {
     this.#body = body;
-    this.#sections = split(body, sectionBytes);
+    this.#sections = splitIntoSections(body, sectionBytes);
   }
 
   /** @throws RestError unless there is room to hold all elements at once */
   checkHeapForAll(): void {
-    checkHeapSpace(this.#sections.reduce((sum, section) => sum + heapFor(section), 0));
+    checkHeapSpace(this.#sections.reduce((sum, section) => sum + estimateHeapBytes(section), 0));
   }
 
   /** Yields the elements, section by section. @throws RestError if a section is invalid or doesn't fit into the heap */
@@ -50,48 +50,48 @@ export class JsonArray {
   }
 
   #parse(section: Section): readonly unknown[] {
-    checkHeapSpace(heapFor(section));
+    checkHeapSpace(estimateHeapBytes(section));
     const { start, end } = section;
     const text = this.#body.utf8Slice(start, end);
     const elements = parseArray(
       `${start === 0 ? text.replace(/^\uFEFF/, '') : `[${text}`}${end === this.#body.length ? '' : ']'}`,
     );
     if (this.#sections.length === 1) this.#singleSection = elements;
-    else if (elements.length === 0) throw invalid();
+    else if (elements.length === 0) throw invalidJsonError();
     return elements;
   }
 }
 
-function heapFor({ start, end, values }: Section): number {
-  return values * HEAP_PER_VALUE + (end - start) * HEAP_PER_BYTE;
+function estimateHeapBytes({ start, end, valueCount }: Section): number {
+  return valueCount * HEAP_BYTES_PER_VALUE + (end - start) * HEAP_BYTES_PER_INPUT_BYTE;
 }
 
 /** Cuts the body at top-level commas. It doesn't validate anything: the body is valid exactly if every section is. */
-function split(body: Buffer, sectionBytes: number): readonly Section[] {
+function splitIntoSections(body: Buffer, sectionBytes: number): readonly Section[] {
   const sections: Section[] = [];
   let start = 0;
-  let values = 0;
+  let valueCount = 0;
   let depth = 0;
   for (let at = 0; at < body.length; at++) {
     const byte = body[at] as number;
     if (byte === QUOTE) at = endOfString(body, at + 1);
-    else if ((byte | TO_BRACE) === CLOSE) depth--;
-    else if ((byte | TO_BRACE) === OPEN) {
-      values++;
+    else if ((byte | BRACKET_TO_BRACE_BIT) === CLOSE_BRACE) depth--;
+    else if ((byte | BRACKET_TO_BRACE_BIT) === OPEN_BRACE) {
+      valueCount++;
       if (++depth > MAX_JSON_DEPTH)
         throw new RestError(
           400,
           `ERR failed to parse command: the JSON is nested more than ${MAX_JSON_DEPTH} levels deep`,
         );
     } else if (byte === COMMA) {
-      values++;
+      valueCount++;
       if (depth !== 1 || at - start < sectionBytes) continue;
-      sections.push({ start, end: at, values });
+      sections.push({ start, end: at, valueCount });
       start = at + 1;
-      values = 0;
+      valueCount = 0;
     }
   }
-  return [...sections, { start, end: body.length, values }];
+  return [...sections, { start, end: body.length, valueCount }];
 }
 
 /** Returns the position of the closing quote, or one at or beyond the end of the body. */
@@ -102,7 +102,7 @@ function endOfString(body: Buffer, from: number): number {
 }
 
 /** Doesn't pass on the message from JSON.parse, because it quotes the body, which may contain secrets. */
-function invalid(): RestError {
+function invalidJsonError(): RestError {
   return new RestError(400, 'ERR failed to parse command: the body is not valid JSON');
 }
 
@@ -111,10 +111,11 @@ function parseArray(text: string): readonly unknown[] {
   try {
     value = JSON.parse(text);
   } catch {
-    throw invalid();
+    throw invalidJsonError();
   }
   if (!Array.isArray(value)) throw new RestError(400, 'ERR expected a JSON array, such as ["GET", "key"]');
-  if (!value.some((item) => isRounded(item) || (Array.isArray(item) && item.some(isRounded)))) return value;
+  if (!value.some((item) => isUnsafeInteger(item) || (Array.isArray(item) && item.some(isUnsafeInteger))))
+    return value;
   // The body contains an integer too large for a double, so JSON.parse has rounded it. Clients in other languages can
   // send such 64-bit integers. To keep every digit, quote all numbers and parse the body again.
   return JSON.parse(quoteNumbers(Buffer.from(text)));
@@ -136,6 +137,6 @@ function quoteNumbers(json: Buffer): string {
   return [...fragments, json.utf8Slice(copied)].join('"');
 }
 
-function isRounded(value: unknown): boolean {
+function isUnsafeInteger(value: unknown): boolean {
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }

@@ -17,7 +17,7 @@ export class RestError extends Error {
   }
 }
 
-export const tooLarge = (): RestError => new RestError(413, 'ERR max request size exceeded');
+export const requestTooLargeError = (): RestError => new RestError(413, 'ERR max request size exceeded');
 
 /** @throws RestError if the heap lacks this much room, because V8 would abort the process */
 export function checkHeapSpace(bytes: number): void {

@@ -12,7 +12,7 @@ import type { ReplyFormat } from './request.ts';
 /** Long strings are encoded in slices of this size. It is a multiple of 3, so base64 needs no padding in between. */
 const SLICE_BYTES = 48 * 1024;
 /** Once a reply has been too large, only replies up to this size are still sent. */
-const SMALL_BYTES = 1024;
+const SMALL_REPLY_BYTES = 1024;
 
 export const TOO_LARGE = new ErrorReply(
   `ERR max response size exceeded: the command ran, but its reply does not fit into a response of ${MAX_RESPONSE_BYTES / 2 ** 20} MB`,
@@ -21,8 +21,8 @@ export const TOO_LARGE = new ErrorReply(
 export class ReplyBody {
   readonly #format: ReplyFormat;
   readonly #maxBytes: number;
-  readonly #resp = new ReplyWriter({ shortens: true });
-  /** The body consists of these buffers, followed by `#text` or the contents of `#resp`. */
+  readonly #respWriter = new ReplyWriter({ shortens: true });
+  /** The body consists of these buffers, followed by `#text` or the contents of `#respWriter`. */
   readonly #buffers: Buffer[] = [];
   #bufferedBytes = 0;
   #text = '';
@@ -36,14 +36,14 @@ export class ReplyBody {
   }
 
   /** Appends JSON punctuation. RESP2 has none. */
-  punctuate(text: string): void {
+  appendPunctuation(text: string): void {
     if (this.#format !== 'resp2') this.#append(text);
   }
 
   /** Appends a reply, or TOO_LARGE in its place. Returns the one that was appended. */
   add(reply: Reply): Reply {
-    const size = minBytes(reply);
-    if (size <= SMALL_BYTES) this.#write(reply);
+    const size = minEncodedBytes(reply);
+    if (size <= SMALL_REPLY_BYTES) this.#write(reply);
     else if (this.#isFull || this.#bufferedBytes + size > this.#maxBytes || !this.#tryWrite(reply)) {
       this.#isFull = true;
       this.#write(TOO_LARGE);
@@ -53,7 +53,7 @@ export class ReplyBody {
   }
 
   finish(): readonly (string | Buffer)[] {
-    const last = this.#format === 'resp2' ? this.#resp.take() : this.#text;
+    const last = this.#format === 'resp2' ? this.#respWriter.take() : this.#text;
     return [...this.#buffers, last];
   }
 
@@ -70,21 +70,21 @@ export class ReplyBody {
 
   #write(reply: Reply): void {
     if (this.#format === 'resp2') {
-      this.#resp.write(reply, 2);
-      if (this.#resp.length >= SLICE_BYTES) this.#flush();
-    } else if (reply instanceof ErrorReply) this.#json(reply);
+      this.#respWriter.write(reply, 2);
+      if (this.#respWriter.length >= SLICE_BYTES) this.#flush();
+    } else if (reply instanceof ErrorReply) this.#writeJson(reply);
     // Only a top-level "OK" is sent without base64 encoding. An "OK" nested in an array is encoded like any other string,
     // because Upstash's SDK decodes it.
     else if (reply instanceof Status && reply.text === 'OK') this.#append('{"result":"OK"}');
     else {
       this.#append('{"result":');
-      this.#json(reply);
+      this.#writeJson(reply);
       this.#append('}');
     }
   }
 
   /** Written by hand, because JSON.stringify cannot write 64-bit integers. */
-  #json(reply: Reply): void {
+  #writeJson(reply: Reply): void {
     const open: { readonly items: readonly Reply[]; next: number }[] = [{ items: [reply], next: 0 }];
     for (
       let top = open.at(-1);
@@ -97,11 +97,11 @@ export class ReplyBody {
         continue;
       }
       if (top.next > 0) this.#append(',');
-      const item = simplify(top.items[top.next++] as Reply);
-      if (typeof item === 'string') this.#string(item, this.#format === 'base64');
+      const item = toJsonReply(top.items[top.next++] as Reply);
+      if (typeof item === 'string') this.#writeString(item, this.#format === 'base64');
       else if (item instanceof ErrorReply) {
         this.#append('{"error":');
-        this.#string(item.text, false);
+        this.#writeString(item.text, false);
         this.#append('}');
       } else if (typeof item !== 'object' || item === null) this.#append(String(item));
       else {
@@ -111,7 +111,7 @@ export class ReplyBody {
     }
   }
 
-  #string(value: ByteString, isBase64: boolean): void {
+  #writeString(value: ByteString, isBase64: boolean): void {
     const encode = isBase64 ? toBase64 : toEscaped;
     if (value.length <= SLICE_BYTES) {
       this.#append(`"${encode(value)}"`);
@@ -131,7 +131,7 @@ export class ReplyBody {
   }
 
   #flush(): void {
-    const buffer = this.#format === 'resp2' ? this.#resp.take() : Buffer.from(this.#text);
+    const buffer = this.#format === 'resp2' ? this.#respWriter.take() : Buffer.from(this.#text);
     this.#text = '';
     this.#buffers.push(buffer);
     this.#bufferedBytes += buffer.length;
@@ -157,7 +157,7 @@ export function* slicesOf(
 }
 
 /** Reduces a reply to the types that JSON has. */
-function simplify(reply: Reply): ByteString | number | bigint | null | ErrorReply | readonly Reply[] {
+function toJsonReply(reply: Reply): ByteString | number | bigint | null | ErrorReply | readonly Reply[] {
   if (typeof reply === 'boolean') return reply ? 1 : 0;
   if (typeof reply !== 'object' || reply === null || isArrayReply(reply)) return reply;
   switch (reply.kind) {
@@ -173,7 +173,7 @@ function simplify(reply: Reply): ByteString | number | bigint | null | ErrorRepl
     case 'big-number':
       return reply.digits;
     case 'attributed':
-      return simplify(reply.reply);
+      return toJsonReply(reply.reply);
     case 'map':
       return reply.flat;
     case 'set':
@@ -185,12 +185,12 @@ function simplify(reply: Reply): ByteString | number | bigint | null | ErrorRepl
 }
 
 /** Returns a lower bound for a reply's size in any format, without encoding it. */
-export function minBytes(reply: Reply): number {
+export function minEncodedBytes(reply: Reply): number {
   let size = 0;
   const lists: (readonly Reply[])[] = [[reply]];
   for (let list = lists.pop(); list !== undefined; list = lists.pop())
     for (const each of list) {
-      const item = simplify(each);
+      const item = toJsonReply(each);
       size++;
       if (typeof item === 'string') size += item.length;
       else if (item instanceof ErrorReply) size += item.text.length;

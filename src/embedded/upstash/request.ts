@@ -28,27 +28,32 @@ export type RestCall =
       readonly format: ReplyFormat;
     };
 
-const METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT']);
-const STREAMS = /^(p?subscribe|monitor)$/i;
+const ALLOWED_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT']);
+const STREAMING_COMMAND_PATTERN = /^(p?subscribe|monitor)$/i;
 
 /** @throws RestError */
 export function checkMethod(method: string): void {
-  if (!METHODS.has(method)) throw new RestError(405, 'ERR method not allowed: use GET, HEAD, POST or PUT');
+  if (!ALLOWED_METHODS.has(method))
+    throw new RestError(405, 'ERR method not allowed: use GET, HEAD, POST or PUT');
 }
 
 /** @throws RestError */
 export function parseRequest({ target, headers, body }: RestRequest): RestCall {
   const format = parseFormat(headers);
   const [path, query] = splitTarget(target);
-  if (path === '/pipeline') return { kind: 'pipeline', commands: commandsIn(new JsonArray(body)), format };
+  if (path === '/pipeline') return { kind: 'pipeline', commands: parseCommands(new JsonArray(body)), format };
   if (path === '/multi-exec') {
     const array = new JsonArray(body);
     array.checkHeapForAll();
     // Upstash always answers a transaction in JSON.
-    return { kind: 'multi-exec', commands: commandsIn(array), format: format === 'resp2' ? 'json' : format };
+    return {
+      kind: 'multi-exec',
+      commands: parseCommands(array),
+      format: format === 'resp2' ? 'json' : format,
+    };
   }
-  const command = path === '' ? commandInBody(body) : commandInPath(path, query, body);
-  const isStream = !(command instanceof ErrorReply) && STREAMS.test(command[0] ?? '');
+  const command = path === '' ? parseBodyCommand(body) : parsePathCommand(path, query, body);
+  const isStream = !(command instanceof ErrorReply) && STREAMING_COMMAND_PATTERN.test(command[0] ?? '');
   return isStream ? { kind: 'stream', argv: command } : { kind: 'command', commands: [command], format };
 }
 
@@ -70,7 +75,7 @@ function parseFormat(headers: RestRequest['headers']): ReplyFormat {
 }
 
 /** Validates the whole body first, so that no command of an invalid one runs. */
-function commandsIn(array: JsonArray): Iterable<RestCommand> {
+function parseCommands(array: JsonArray): Iterable<RestCommand> {
   for (const section of array.sections())
     if (section.length === 0 || !section.every(isCommandArray))
       throw new RestError(400, 'ERR expected a JSON array of commands, such as [["GET", "key"]]');
@@ -82,17 +87,17 @@ function commandsIn(array: JsonArray): Iterable<RestCommand> {
   };
 }
 
-function commandInBody(body: Buffer): RestCommand {
+function parseBodyCommand(body: Buffer): RestCommand {
   const [parts = []] = new JsonArray(body, Number.POSITIVE_INFINITY).sections();
   if (parts.length === 0) throw new RestError(400, 'ERR empty command');
   return toCommand(parts);
 }
 
 /** `/set/key?EX=100` with the body `value` is `SET key value EX 100`. */
-function commandInPath(path: string, query: string, body: Buffer): RestCommand {
+function parsePathCommand(path: string, query: string, body: Buffer): RestCommand {
   const parts = path.slice(1).split('/').map(percentDecode);
   // Ignore the body of a streaming command such as SUBSCRIBE, because the SDK sends `[]` there.
-  if (body.length > 0 && !STREAMS.test(parts[0] ?? '')) parts.push(fromBuffer(body));
+  if (body.length > 0 && !STREAMING_COMMAND_PATTERN.test(parts[0] ?? '')) parts.push(fromBuffer(body));
   for (const [name, value] of new URLSearchParams(query))
     if (name !== '_token') parts.push(fromText(name), ...(value === '' ? [] : [fromText(value)]));
   return parts;

@@ -50,24 +50,24 @@ export class BatchResponse {
   constructor(format: ReplyFormat) {
     this.#format = format;
     this.#body = new ReplyBody(format);
-    this.#body.punctuate('[');
+    this.#body.appendPunctuation('[');
   }
 
   add(reply: Reply): void {
-    this.#body.punctuate(this.#separator);
+    this.#body.appendPunctuation(this.#separator);
     this.#separator = ',';
     this.#body.add(reply);
   }
 
   finish(): RestResponse {
-    this.#body.punctuate(']');
+    this.#body.appendPunctuation(']');
     return { status: 200, contentType: contentTypeOf(this.#format), body: this.#body.finish() };
   }
 }
 
 /** A server-sent event, such as `data: message,chat,hello`. Each line of a message gets its own `data:` field. */
-export function streamEvent(reply: Reply): Buffer {
-  if (reply instanceof Sequence) return Buffer.concat(reply.replies.map(streamEvent));
+export function encodeServerSentEvent(reply: Reply): Buffer {
+  if (reply instanceof Sequence) return Buffer.concat(reply.replies.map(encodeServerSentEvent));
   const words = reply instanceof Push ? reply.items : [reply instanceof Status ? reply.text : reply];
   // Upstash sends MONITOR's confirmation in quotes.
   const text = words.length === 1 && words[0] === 'OK' ? '"OK"' : words.join(',');

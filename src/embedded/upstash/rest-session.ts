@@ -5,11 +5,11 @@ import { type Peer, Session, SILENT_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
 import type { Database } from '../keyspace/database.ts';
-import { type Send, translate } from './dialect.ts';
+import { type SendCommands, translate } from './dialect.ts';
 import { RestError } from './limit.ts';
-import { minBytes } from './reply-body.ts';
+import { minEncodedBytes } from './reply-body.ts';
 import type { ReplyFormat, RestCall, RestCommand } from './request.ts';
-import { BatchResponse, errorResponse, type RestResponse, streamEvent } from './response.ts';
+import { BatchResponse, encodeServerSentEvent, errorResponse, type RestResponse } from './response.ts';
 import { runCall } from './run-call.ts';
 
 /** The receiving end of an event stream. */
@@ -24,11 +24,11 @@ export interface EventSink {
 export class RestSession {
   readonly #core: Core;
   readonly #session: Session;
-  #answer = (_reply: Reply): void => {};
+  #resolveReply = (_reply: Reply): void => {};
 
   constructor(core: Core) {
     this.#core = core;
-    const peer = { ...SILENT_PEER, answer: (reply: Reply) => this.#answer(reply) };
+    const peer = { ...SILENT_PEER, answer: (reply: Reply) => this.#resolveReply(reply) };
     const db = core.keyspace.databases[0] as Database;
     this.#session = new Session(0, peer, db, core.identity.startedAtMs, true);
     this.#session.isUpstash = true;
@@ -53,27 +53,27 @@ export class RestSession {
         continue;
       }
       const prompt = execute(this.#core, this.#session, each.argv);
-      const reply = prompt === undefined ? await this.#wait() : prompt;
+      const reply = prompt === undefined ? await this.#waitForReply() : prompt;
       const result = reply instanceof ErrorReply || !each.finish ? reply : each.finish(reply, this.#send);
       response.add(result instanceof Promise ? await result : result);
     }
-    this.#persist();
+    this.#flushAof();
     return response.finish();
   }
 
-  readonly #send: Send = async (commands) => {
+  readonly #send: SendCommands = async (commands) => {
     const replies: Reply[] = [];
     for (const argv of commands) {
       const reply = execute(this.#core, this.#session, argv);
-      replies.push(reply === undefined ? await this.#wait() : reply);
+      replies.push(reply === undefined ? await this.#waitForReply() : reply);
     }
-    this.#persist();
+    this.#flushAof();
     return replies;
   };
 
   /** Waits for a reply that isn't there yet, because a long script is running or clients are paused. */
-  async #wait(): Promise<Reply> {
-    const answer = new Promise<Reply>((resolve) => (this.#answer = resolve));
+  async #waitForReply(): Promise<Reply> {
+    const answer = new Promise<Reply>((resolve) => (this.#resolveReply = resolve));
     // Persist the earlier writes now, because a failure in a later turn wouldn't be reported to this request.
     const refusal = this.#core.logSync.beforeReplies?.();
     const reply = await answer;
@@ -82,7 +82,7 @@ export class RestSession {
   }
 
   /** Flushes the AOF, so that a write is acknowledged only after it has been persisted. */
-  #persist(): void {
+  #flushAof(): void {
     const refusal = this.#core.logSync.beforeReplies?.();
     if (refusal !== undefined) throw new RestError(500, toText(refusal.text));
   }
@@ -104,9 +104,12 @@ export function openEventStream(core: Core, argv: readonly ByteString[], sink: E
   };
   const push = (reply: Reply): void => {
     const { hardBytes } = core.limits.output.pubsub;
-    if (reply instanceof ErrorReply || (hardBytes > 0 && sink.unreadBytes() + minBytes(reply) > hardBytes))
+    if (
+      reply instanceof ErrorReply ||
+      (hardBytes > 0 && sink.unreadBytes() + minEncodedBytes(reply) > hardBytes)
+    )
       end();
-    else sink.write(streamEvent(reply));
+    else sink.write(encodeServerSentEvent(reply));
   };
   const peer: Peer = { ...SILENT_PEER, push, answer: push, close: end };
   const session = core.clients.open(peer);

@@ -1,7 +1,7 @@
 /** Runs the commands of a REST request on a Redis connection, and builds the response. */
 import { bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
-import { type Send, type Translation, translate } from './dialect.ts';
+import { type SendCommands, type Translation, translate } from './dialect.ts';
 import type { RestCall } from './request.ts';
 import { BatchResponse, commandResponse, type RestResponse } from './response.ts';
 
@@ -10,14 +10,14 @@ const EXEC = [bytes('EXEC')];
 
 export async function runCall(
   call: Exclude<RestCall, { kind: 'stream' }>,
-  send: Send,
+  send: SendCommands,
 ): Promise<RestResponse> {
   const { kind, commands, format } = call;
   const translated = Array.from(commands, translate);
   const runnable = translated.filter((each): each is Translation => !(each instanceof ErrorReply));
   const requests = runnable.map(({ argv }) => argv);
   const results = await (kind === 'multi-exec'
-    ? (translated.find(isError) ?? transact(requests, send))
+    ? (translated.find(isError) ?? runTransaction(requests, send))
     : send(requests));
   if (results instanceof ErrorReply) return commandResponse(results, format);
   const replies: Reply[] = [];
@@ -36,7 +36,10 @@ export async function runCall(
  * Runs requests in MULTI/EXEC. If the transaction is discarded, returns the first error, which gives the reason that
  * EXECABORT omits.
  */
-async function transact(requests: Parameters<Send>[0], send: Send): Promise<readonly Reply[] | ErrorReply> {
+async function runTransaction(
+  requests: Parameters<SendCommands>[0],
+  send: SendCommands,
+): Promise<readonly Reply[] | ErrorReply> {
   const replies = await send([MULTI, ...requests, EXEC]);
   return replies.find(isError) ?? (replies.at(-1) as readonly Reply[]);
 }

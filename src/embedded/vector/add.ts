@@ -7,19 +7,19 @@ import { keyAt } from '../core/command/key-spec.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 import {
+  baseSpec,
   checkArity,
-  INVALID_EFFORT,
+  INVALID_EF,
   INVALID_VECTOR,
   positiveIntegerArg,
-  row,
   vectorArg,
 } from './argument.ts';
-import type { Precision } from './search/rows.ts';
+import type { Quantization } from './search/rows.ts';
 import { makeProjection } from './search/unit-vector.ts';
 import { VectorSet, type VectorSettings, writeVectorSet } from './vector-set.ts';
 
-const DEFAULT_EFFORT = 200;
-const MAX_EFFORT = 1_000_000;
+const DEFAULT_EF = 200;
+const MAX_EF = 1_000_000;
 const DEFAULT_LINKS = 16;
 const [MIN_LINKS, MAX_LINKS] = [4, 4096];
 /**
@@ -30,20 +30,20 @@ const MAX_PROJECTION_ENTRIES = 2 ** 24;
 
 const INVALID_OPTION = new ErrorReply('ERR invalid option after element');
 const INVALID_LINKS = new ErrorReply('ERR invalid M');
-const PRECISION_MISMATCH = new ErrorReply('ERR asked quantization mismatch with existing vector set');
+const QUANTIZATION_MISMATCH = new ErrorReply('ERR asked quantization mismatch with existing vector set');
 const LINKS_MISMATCH = new ErrorReply('ERR asked M value mismatch with existing vector set');
 const NO_PROJECTION = new ErrorReply('ERR cannot add projection to existing set without projection');
 
-interface Options {
-  precision: Precision;
-  effort: number;
+interface VaddOptions {
+  quantization: Quantization;
+  ef: number;
   links: number;
   attributes: ByteString | undefined;
 }
 
 export const vadd = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vadd',
     summary: 'Adds an element to a vector set, or replaces its vector.',
     complexity: 'O(log(N)) where N is the number of elements',
@@ -56,27 +56,28 @@ export const vadd = command(
   (ctx, argv) => {
     checkArity(argv, 5, Number.POSITIVE_INFINITY);
     const reduces = arg(argv, 2).toUpperCase() === 'REDUCE';
-    const reduced = reduces ? positiveIntegerArg(arg(argv, 3), INVALID_VECTOR) : undefined;
-    const { vector, next } = vectorArg(argv, reduces ? 4 : 2);
-    checkArity(argv, next + 1, Number.POSITIVE_INFINITY);
-    const options = readOptions(argv, next + 1);
+    const reducedDimension = reduces ? positiveIntegerArg(arg(argv, 3), INVALID_VECTOR) : undefined;
+    const { vector, nextIndex } = vectorArg(argv, reduces ? 4 : 2);
+    checkArity(argv, nextIndex + 1, Number.POSITIVE_INFINITY);
+    const options = readOptions(argv, nextIndex + 1);
     const key = arg(argv, 1);
     const found = writeVectorSet(ctx, key);
     ctx.touched(key);
-    if (found !== undefined) checkSettings(found.form, { ...options, reduced, given: vector.length });
-    const set = found ?? makeSet(ctx, key, { ...options, reduced, given: vector.length });
-    if (!set.hasRoom()) throw OUT_OF_MEMORY;
-    const isNew = set.add({ ...options, element: arg(argv, next), vector }, () => ctx.world.random());
+    if (found !== undefined)
+      checkSettings(found.settings, { ...options, reducedDimension, inputDimension: vector.length });
+    const set = found ?? makeSet(ctx, key, { ...options, reducedDimension, inputDimension: vector.length });
+    if (!set.tryReserve()) throw OUT_OF_MEMORY;
+    const isNew = set.add({ ...options, element: arg(argv, nextIndex), vector }, () => ctx.world.random());
     ctx.dirty++;
     return isNew;
   },
 );
 
 /** Parses the options. If one is repeated, the last occurrence wins. */
-function readOptions(argv: readonly ByteString[], first: number): Options {
-  const options: Options = {
-    precision: 'byte',
-    effort: DEFAULT_EFFORT,
+function readOptions(argv: readonly ByteString[], first: number): VaddOptions {
+  const options: VaddOptions = {
+    quantization: 'byte',
+    ef: DEFAULT_EF,
     links: DEFAULT_LINKS,
     attributes: undefined,
   };
@@ -84,12 +85,12 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
     const name = arg(argv, at).toUpperCase();
     const value = argv[at + 1];
     if (name === 'CAS') continue; // Ignore CAS. In Redis, it only moves the neighbour search to a thread.
-    if (name === 'NOQUANT') options.precision = 'float';
-    else if (name === 'Q8') options.precision = 'byte';
-    else if (name === 'BIN') options.precision = 'bit';
+    if (name === 'NOQUANT') options.quantization = 'float';
+    else if (name === 'Q8') options.quantization = 'byte';
+    else if (name === 'BIN') options.quantization = 'bit';
     else {
       if (value === undefined) throw INVALID_OPTION;
-      if (name === 'EF') options.effort = positiveIntegerArg(value, INVALID_EFFORT, MAX_EFFORT);
+      if (name === 'EF') options.ef = positiveIntegerArg(value, INVALID_EF, MAX_EF);
       else if (name === 'SETATTR') options.attributes = value;
       else if (name === 'M') options.links = positiveIntegerArg(value, INVALID_LINKS, MAX_LINKS);
       else throw INVALID_OPTION;
@@ -100,26 +101,30 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
   return options;
 }
 
-interface RequestedSettings extends Pick<Options, 'precision' | 'links'> {
+interface RequestedSettings extends Pick<VaddOptions, 'quantization' | 'links'> {
   /** The target dimension given with REDUCE. */
-  readonly reduced: number | undefined;
+  readonly reducedDimension: number | undefined;
   /** The dimension of the vector in the request, before any reduction. */
-  readonly given: number;
+  readonly inputDimension: number;
 }
 
 /**
  * Checks that the options, including those left at their defaults, match the existing set. @throws ErrorReply if they
  * don't
  */
-function checkSettings(form: VectorSettings, { precision, links, reduced, given }: RequestedSettings): void {
+function checkSettings(
+  form: VectorSettings,
+  { quantization, links, reducedDimension, inputDimension }: RequestedSettings,
+): void {
   const { dimension, projection } = form;
-  if (precision !== form.precision) throw PRECISION_MISMATCH;
+  if (quantization !== form.quantization) throw QUANTIZATION_MISMATCH;
   if (links !== form.links) throw LINKS_MISMATCH;
   if (projection === undefined) {
-    if (given !== dimension) throw dimensionMismatch(given, dimension);
-    if (reduced !== undefined) throw NO_PROJECTION;
-  } else if (reduced !== dimension) throw dimensionMismatch(given, dimension);
-  else if (given !== projection.inputs) throw inputDimensionMismatch(given, projection.inputs);
+    if (inputDimension !== dimension) throw dimensionMismatch(inputDimension, dimension);
+    if (reducedDimension !== undefined) throw NO_PROJECTION;
+  } else if (reducedDimension !== dimension) throw dimensionMismatch(inputDimension, dimension);
+  else if (inputDimension !== projection.inputDimension)
+    throw inputDimensionMismatch(inputDimension, projection.inputDimension);
 }
 
 export function dimensionMismatch(given: number, dimension: number): ErrorReply {
@@ -135,12 +140,14 @@ export function inputDimensionMismatch(given: number, expected: number): ErrorRe
 function makeSet(
   ctx: Context,
   key: ByteString,
-  { precision, links, reduced, given }: RequestedSettings,
+  { quantization, links, reducedDimension, inputDimension }: RequestedSettings,
 ): VectorSet {
-  if (reduced !== undefined && reduced * given > MAX_PROJECTION_ENTRIES) throw INVALID_VECTOR;
-  const projection = reduced === undefined ? undefined : makeProjection(given, reduced);
+  if (reducedDimension !== undefined && reducedDimension * inputDimension > MAX_PROJECTION_ENTRIES)
+    throw INVALID_VECTOR;
+  const projection =
+    reducedDimension === undefined ? undefined : makeProjection(inputDimension, reducedDimension);
   const set = new VectorSet(
-    { dimension: reduced ?? given, precision, links, projection },
+    { dimension: reducedDimension ?? inputDimension, quantization, links, projection },
     ctx.server.stats.moduleValues++,
   );
   ctx.db.put(key, set);

@@ -13,10 +13,14 @@ const NAN = bytes('nan');
  * The command table fields that all vector set commands share. The arity is -1 because Redis implements these commands
  * in a module, where each command checks its own argument count.
  */
-export const row = { since: '8.0.0', group: 'vector-set', arity: -1 } as const satisfies Partial<CommandSpec>;
+export const baseSpec = {
+  since: '8.0.0',
+  group: 'vector-set',
+  arity: -1,
+} as const satisfies Partial<CommandSpec>;
 
 export const INVALID_VECTOR = new ErrorReply('ERR invalid vector specification');
-export const INVALID_EFFORT = new ErrorReply('ERR invalid EF');
+export const INVALID_EF = new ErrorReply('ERR invalid EF');
 
 /** @throws ErrorReply "wrong number of arguments", with the command's name in upper case as Redis's module has it */
 export function checkArity(argv: readonly ByteString[], min: number, max = min): void {
@@ -37,7 +41,7 @@ export function positiveIntegerArg(
 export interface ParsedVector {
   readonly vector: Float32Array;
   /** The index of the first argument after the vector. */
-  readonly next: number;
+  readonly nextIndex: number;
 }
 
 /**
@@ -49,7 +53,7 @@ export function vectorArg(argv: readonly ByteString[], at: number): ParsedVector
   if (content === undefined) throw INVALID_VECTOR;
   if (isKeyword(argv[at], 'FP32')) {
     if (content.length === 0 || content.length % 4 !== 0) throw INVALID_VECTOR;
-    return { vector: new Float32Array(Uint8Array.from(toBuffer(content)).buffer), next: at + 2 };
+    return { vector: new Float32Array(Uint8Array.from(toBuffer(content)).buffer), nextIndex: at + 2 };
   }
   if (!isKeyword(argv[at], 'VALUES')) throw INVALID_VECTOR;
   const first = at + 2;
@@ -60,7 +64,7 @@ export function vectorArg(argv: readonly ByteString[], at: number): ParsedVector
     if (value === undefined) throw INVALID_VECTOR;
     vector[i] = value;
   }
-  return { vector, next: first + count };
+  return { vector, nextIndex: first + count };
 }
 
 /** Builds a double reply. NaN is always `nan` here, although other Redis commands can print `-nan`. */

@@ -2,12 +2,12 @@
 import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { command } from '../core/run/handler.ts';
-import { checkArity, row } from './argument.ts';
+import { baseSpec, checkArity } from './argument.ts';
 import { readVectorSet, writeVectorSet } from './vector-set.ts';
 
 export const vgetattr = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vgetattr',
     summary: 'Returns the attributes of an element in a vector set.',
     complexity: 'O(1)',
@@ -20,14 +20,14 @@ export const vgetattr = command(
   (ctx, argv) => {
     checkArity(argv, 3);
     const set = readVectorSet(ctx, arg(argv, 1));
-    const index = set?.find(arg(argv, 2)) ?? -1;
+    const index = set?.indexOf(arg(argv, 2)) ?? -1;
     return set === undefined || index < 0 ? null : set.attributesAt(index) || null;
   },
 );
 
 export const vsetattr = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vsetattr',
     summary: 'Sets the JSON attributes of an element in a vector set. An empty string removes them.',
     complexity: 'O(1)',
@@ -41,7 +41,7 @@ export const vsetattr = command(
     const key = arg(argv, 1);
     const set = writeVectorSet(ctx, key);
     ctx.touched(key);
-    const index = set?.find(arg(argv, 2)) ?? -1;
+    const index = set?.indexOf(arg(argv, 2)) ?? -1;
     if (set === undefined || index < 0) return false;
     set.setAttributes(index, arg(argv, 3));
     ctx.dirty++;

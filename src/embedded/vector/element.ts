@@ -5,13 +5,13 @@ import { isKeyword } from '../core/command/argument.ts';
 import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { command } from '../core/run/handler.ts';
-import { checkArity, doubleReply, row } from './argument.ts';
-import type { Precision } from './search/rows.ts';
+import { baseSpec, checkArity, doubleReply } from './argument.ts';
+import type { Quantization } from './search/rows.ts';
 import { readVectorSet, type VectorSet, writeVectorSet } from './vector-set.ts';
 
 const INVALID_OPTION = new ErrorReply('ERR invalid option');
 
-export const PRECISION_NAMES: Readonly<Record<Precision, Status>> = {
+export const QUANTIZATION_NAMES: Readonly<Record<Quantization, Status>> = {
   float: new Status(bytes('f32')),
   byte: new Status(bytes('int8')),
   bit: new Status(bytes('bin')),
@@ -19,7 +19,7 @@ export const PRECISION_NAMES: Readonly<Record<Precision, Status>> = {
 
 export const vemb = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vemb',
     summary: 'Returns the vector of an element in a vector set. Quantized vectors are approximate.',
     complexity: 'O(1)',
@@ -34,23 +34,23 @@ export const vemb = command(
     const isRaw = argv.length === 4 && isKeyword(argv[3], 'RAW');
     if (argv.length > 3 && !isRaw) throw INVALID_OPTION;
     const set = readVectorSet(ctx, arg(argv, 1));
-    const index = set?.find(arg(argv, 2)) ?? -1;
+    const index = set?.indexOf(arg(argv, 2)) ?? -1;
     if (set === undefined || index < 0) return null;
     return isRaw ? rawReply(set, index) : [...set.vectorAt(index)].map(doubleReply);
   },
 );
 
 function rawReply(set: VectorSet, index: number) {
-  const { raw, range, length } = set.at(index);
-  const { precision } = set.form;
+  const { raw, range, length } = set.storedElementAt(index);
+  const { quantization } = set.settings;
   const content = bytes(Buffer.from(raw).latin1Slice());
-  const ranges = precision === 'byte' ? [doubleReply(range)] : [];
-  return [PRECISION_NAMES[precision], content, doubleReply(length), ...ranges];
+  const ranges = quantization === 'byte' ? [doubleReply(range)] : [];
+  return [QUANTIZATION_NAMES[quantization], content, doubleReply(length), ...ranges];
 }
 
 export const vismember = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vismember',
     summary: 'Returns whether an element is in a vector set.',
     complexity: 'O(1)',
@@ -61,13 +61,13 @@ export const vismember = command(
   },
   (ctx, argv) => {
     checkArity(argv, 3);
-    return (readVectorSet(ctx, arg(argv, 1))?.find(arg(argv, 2)) ?? -1) >= 0;
+    return (readVectorSet(ctx, arg(argv, 1))?.indexOf(arg(argv, 2)) ?? -1) >= 0;
   },
 );
 
 export const vrem = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vrem',
     summary: 'Removes an element from a vector set. Deletes the key if the set becomes empty.',
     complexity: 'O(log(N)) where N is the number of elements',
@@ -81,7 +81,7 @@ export const vrem = command(
     const key = arg(argv, 1);
     const set = writeVectorSet(ctx, key);
     ctx.touched(key);
-    const index = set?.find(arg(argv, 2)) ?? -1;
+    const index = set?.indexOf(arg(argv, 2)) ?? -1;
     if (set === undefined || index < 0) return false;
     set.removeAt(index);
     ctx.dirty++;

@@ -6,15 +6,15 @@ import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { distinctRandomIndexes, randomIndex, randomIndexesWithRepeats } from '../core/command/sample.ts';
 import { command } from '../core/run/handler.ts';
-import { checkArity, row, scoreReply } from './argument.ts';
-import { PRECISION_NAMES } from './element.ts';
+import { baseSpec, checkArity, scoreReply } from './argument.ts';
+import { QUANTIZATION_NAMES } from './element.ts';
 import { readVectorSet } from './vector-set.ts';
 
 const NO_KEY = new ErrorReply('ERR key does not exist');
-const NOT_COUNT = new ErrorReply('ERR COUNT value is not an integer');
+const COUNT_NOT_INTEGER = new ErrorReply('ERR COUNT value is not an integer');
 
-const readRow = {
-  ...row,
+const readOnlySpec = {
+  ...baseSpec,
   complexity: 'O(1)',
   flags: 'readonly fast',
   acl: 'read fast',
@@ -23,7 +23,7 @@ const readRow = {
 } as const;
 
 export const vcard = command(
-  { ...readRow, name: 'vcard', summary: 'Returns the number of elements in a vector set.' },
+  { ...readOnlySpec, name: 'vcard', summary: 'Returns the number of elements in a vector set.' },
   (ctx, argv) => {
     checkArity(argv, 2);
     return readVectorSet(ctx, arg(argv, 1))?.size ?? 0;
@@ -31,39 +31,44 @@ export const vcard = command(
 );
 
 export const vdim = command(
-  { ...readRow, name: 'vdim', summary: 'Returns the dimension of the vectors in a vector set.' },
+  { ...readOnlySpec, name: 'vdim', summary: 'Returns the dimension of the vectors in a vector set.' },
   (ctx, argv) => {
     checkArity(argv, 2);
     const set = readVectorSet(ctx, arg(argv, 1));
     if (set === undefined) throw NO_KEY;
-    return set.form.dimension;
+    return set.settings.dimension;
   },
 );
 
 export const vinfo = command(
-  { ...readRow, name: 'vinfo', reply: 'other?', summary: 'Returns the size and settings of a vector set.' },
+  {
+    ...readOnlySpec,
+    name: 'vinfo',
+    reply: 'other?',
+    summary: 'Returns the size and settings of a vector set.',
+  },
   (ctx, argv) => {
     checkArity(argv, 2);
     const set = readVectorSet(ctx, arg(argv, 1));
     if (set === undefined) return NULL_ARRAY;
-    const { dimension, precision, links, projection } = set.form;
+    const { dimension, quantization, links, projection } = set.settings;
     return new MapReply([
-      ...[new Status(bytes('quant-type')), PRECISION_NAMES[precision]],
+      ...[new Status(bytes('quant-type')), QUANTIZATION_NAMES[quantization]],
       ...[new Status(bytes('hnsw-m')), links],
       ...[new Status(bytes('vector-dim')), dimension],
-      ...[new Status(bytes('projection-input-dim')), projection?.inputs ?? 0],
+      ...[new Status(bytes('projection-input-dim')), projection?.inputDimension ?? 0],
       ...[new Status(bytes('size')), set.size],
       ...[new Status(bytes('max-level')), set.graph.layers.length - 1],
       ...[new Status(bytes('attributes-count')), set.attributeCount],
       ...[new Status(bytes('vset-uid')), set.id],
-      ...[new Status(bytes('hnsw-max-node-uid')), set.lastNumber],
+      ...[new Status(bytes('hnsw-max-node-uid')), set.lastSequenceNumber],
     ]);
   },
 );
 
 export const vlinks = command(
   {
-    ...readRow,
+    ...readOnlySpec,
     name: 'vlinks',
     summary: 'Returns the neighbours of an element in each layer of the HNSW graph, highest layer first.',
     keys: [keyAt(1, 'RO ACCESS')],
@@ -74,7 +79,7 @@ export const vlinks = command(
     const withScores = argv.length === 4 && isKeyword(argv[3], 'WITHSCORES');
     checkArity(argv, 3, withScores ? 4 : 3);
     const set = readVectorSet(ctx, arg(argv, 1));
-    const index = set?.find(arg(argv, 2)) ?? -1;
+    const index = set?.indexOf(arg(argv, 2)) ?? -1;
     if (set === undefined || index < 0) return null;
     const layers = set.graph.layers.filter((layer) => layer.has(index)).reverse();
     return layers.map((layer) => {
@@ -89,7 +94,7 @@ export const vlinks = command(
 
 export const vrandmember = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vrandmember',
     summary: 'Returns random elements of a vector set.',
     complexity: 'O(N) where N is the count',
@@ -103,7 +108,7 @@ export const vrandmember = command(
   (ctx, argv) => {
     checkArity(argv, 2, 3);
     const countText = argv[2];
-    const count = countText === undefined ? 1 : integerArg(countText, NOT_COUNT);
+    const count = countText === undefined ? 1 : integerArg(countText, COUNT_NOT_INTEGER);
     const set = readVectorSet(ctx, arg(argv, 1));
     if (set === undefined) return countText === undefined ? null : EMPTY_ARRAY;
     const random = () => ctx.world.random();

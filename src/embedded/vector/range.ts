@@ -5,15 +5,15 @@ import { integerArg } from '../core/command/argument.ts';
 import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { command } from '../core/run/handler.ts';
-import { checkArity, row } from './argument.ts';
+import { baseSpec, checkArity } from './argument.ts';
 import { readVectorSet } from './vector-set.ts';
 
 const INVALID_COUNT = new ErrorReply('ERR invalid COUNT value');
-const MISPLACED = new ErrorReply("ERR '-' can only be used as first argument, '+' only as second");
+const MISPLACED_BOUND = new ErrorReply("ERR '-' can only be used as first argument, '+' only as second");
 
 export const vrange = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vrange',
     summary: 'Returns the elements of a vector set in a lexicographical range.',
     since: '8.4.0',
@@ -28,12 +28,12 @@ export const vrange = command(
     checkArity(argv, 4, 5);
     const count = argv[4] === undefined ? -1 : integerArg(argv[4], INVALID_COUNT);
     const [start, end] = [boundArg(arg(argv, 2), 'start'), boundArg(arg(argv, 3), 'end')];
-    if (start === '+' || end === '-') throw MISPLACED;
+    if (start === '+' || end === '-') throw MISPLACED_BOUND;
     const set = readVectorSet(ctx, arg(argv, 1));
     const found: ByteString[] = [];
     for (let index = 0; set !== undefined && index < set.size; index++) {
       const element = set.elementAt(index);
-      if (isWithin(element, start, 1) && isWithin(element, end, -1)) found.push(element);
+      if (isWithinBound(element, start, 1) && isWithinBound(element, end, -1)) found.push(element);
     }
     return found.sort(compareBytes).slice(0, count < 0 ? undefined : count);
   },
@@ -46,7 +46,7 @@ function boundArg(text: ByteString, name: string): ByteString {
 }
 
 /** @param side 1 if the element must be above the bound, and -1 if it must be below */
-function isWithin(element: ByteString, bound: ByteString, side: 1 | -1): boolean {
+function isWithinBound(element: ByteString, bound: ByteString, side: 1 | -1): boolean {
   if (bound.length === 1) return true;
   const order = compareBytes(element, bound.slice(1));
   return order === side || (order === 0 && bound[0] === '[');

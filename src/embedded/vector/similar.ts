@@ -6,37 +6,37 @@ import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { command } from '../core/run/handler.ts';
 import { dimensionMismatch, inputDimensionMismatch } from './add.ts';
-import { checkArity, INVALID_EFFORT, positiveIntegerArg, row, scoreReply, vectorArg } from './argument.ts';
+import { baseSpec, checkArity, INVALID_EF, positiveIntegerArg, scoreReply, vectorArg } from './argument.ts';
 import { compileFilter, type Filter } from './filter/expression.ts';
 import type { NearestRows } from './search/link.ts';
 import { readVectorSet, type VectorSet } from './vector-set.ts';
 
 const DEFAULT_COUNT = 10;
-const DEFAULT_EFFORT = 100;
+const DEFAULT_EF = 100;
 /** The default for FILTER-EF is COUNT times this. */
-const FILTER_EFFORT = 100;
+const FILTER_EF_PER_RESULT = 100;
 
-const SYNTAX = new ErrorReply('ERR syntax error in VSIM command');
+const VSIM_SYNTAX_ERROR = new ErrorReply('ERR syntax error in VSIM command');
 const NO_ELEMENT = new ErrorReply('ERR element not found in set');
 const INVALID_COUNT = new ErrorReply('ERR invalid COUNT');
 const INVALID_EPSILON = new ErrorReply('ERR invalid EPSILON');
-const INVALID_FILTER_EFFORT = new ErrorReply('ERR invalid FILTER-EF');
+const INVALID_FILTER_EF = new ErrorReply('ERR invalid FILTER-EF');
 
-interface Options {
+interface VsimOptions {
   withScores: boolean;
   withAttributes: boolean;
   isExact: boolean;
   count: number;
-  effort: number;
+  ef: number;
   /** The EPSILON option. Results whose score is below 1 - epsilon are dropped. */
   epsilon: number;
   filter: Filter | undefined;
-  filterEffort: number | undefined;
+  filterEf: number | undefined;
 }
 
 export const vsim = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'vsim',
     summary: 'Returns the elements of a vector set that are most similar to a vector or an element.',
     complexity: 'O(log(N)) where N is the number of elements; O(N) with TRUTH',
@@ -50,57 +50,57 @@ export const vsim = command(
     checkArity(argv, 4, Number.POSITIVE_INFINITY);
     const set = readVectorSet(ctx, arg(argv, 1));
     if (set === undefined) return EMPTY_ARRAY;
-    const { vector, next } = queryArg(set, argv);
-    const options = readOptions(argv, next);
+    const { vector, nextIndex } = queryArg(set, argv);
+    const options = readOptions(argv, nextIndex);
     return resultsReply(set, search(set, vector, options), { ...options, resp: ctx.resp });
   },
 );
 
 /** Parses the query, which is either a vector or the name of an element whose vector is used. */
-function queryArg(set: VectorSet, argv: readonly ByteString[]): { vector: Float32Array; next: number } {
+function queryArg(set: VectorSet, argv: readonly ByteString[]): { vector: Float32Array; nextIndex: number } {
   if (isKeyword(argv[2], 'ELE')) {
-    const index = set.find(arg(argv, 3));
+    const index = set.indexOf(arg(argv, 3));
     if (index < 0) throw NO_ELEMENT;
-    return { vector: set.vectorAt(index), next: 4 };
+    return { vector: set.vectorAt(index), nextIndex: 4 };
   }
   const given = vectorArg(argv, 2);
   const { length } = given.vector;
-  const { dimension, projection } = set.form;
-  if (length === dimension || length === projection?.inputs) return given;
+  const { dimension, projection } = set.settings;
+  if (length === dimension || length === projection?.inputDimension) return given;
   throw projection === undefined
     ? dimensionMismatch(length, dimension)
-    : inputDimensionMismatch(length, projection.inputs);
+    : inputDimensionMismatch(length, projection.inputDimension);
 }
 
-function readOptions(argv: readonly ByteString[], first: number): Options {
-  const options: Options = {
+function readOptions(argv: readonly ByteString[], first: number): VsimOptions {
+  const options: VsimOptions = {
     withScores: false,
     withAttributes: false,
     isExact: false,
     count: DEFAULT_COUNT,
-    effort: DEFAULT_EFFORT,
+    ef: DEFAULT_EF,
     epsilon: Number.POSITIVE_INFINITY,
     filter: undefined,
-    filterEffort: undefined,
+    filterEf: undefined,
   };
   for (let at = first; at < argv.length; at++) {
     const name = arg(argv, at).toUpperCase();
     if (name === 'WITHSCORES') options.withScores = true;
     else if (name === 'WITHATTRIBS') options.withAttributes = true;
     else if (name === 'TRUTH') options.isExact = true;
-    else if (name !== 'NOTHREAD') readValue(options, name, argv[++at]);
+    else if (name !== 'NOTHREAD') readOptionValue(options, name, argv[++at]);
   }
   return options;
 }
 
-function readValue(options: Options, name: string, value: ByteString | undefined): void {
+function readOptionValue(options: VsimOptions, name: string, value: ByteString | undefined): void {
   const read = VALUE_OPTIONS[name];
-  if (read === undefined || value === undefined) throw SYNTAX;
+  if (read === undefined || value === undefined) throw VSIM_SYNTAX_ERROR;
   read(options, value);
 }
 
 /** The options that are followed by a value. */
-const VALUE_OPTIONS: Readonly<Record<string, (options: Options, value: ByteString) => void>> = {
+const VALUE_OPTIONS: Readonly<Record<string, (options: VsimOptions, value: ByteString) => void>> = {
   COUNT: (options, value) => {
     options.count = positiveIntegerArg(value, INVALID_COUNT);
   },
@@ -109,29 +109,29 @@ const VALUE_OPTIONS: Readonly<Record<string, (options: Options, value: ByteStrin
     if (options.epsilon <= 0) throw INVALID_EPSILON;
   },
   EF: (options, value) => {
-    options.effort = positiveIntegerArg(value, INVALID_EFFORT);
+    options.ef = positiveIntegerArg(value, INVALID_EF);
   },
   FILTER: (options, value) => {
     options.filter = compileFilter(value);
   },
   'FILTER-EF': (options, value) => {
-    options.filterEffort = positiveIntegerArg(value, INVALID_FILTER_EFFORT);
+    options.filterEf = positiveIntegerArg(value, INVALID_FILTER_EF);
   },
 };
 
-function search(set: VectorSet, vector: Float32Array, options: Options): NearestRows {
-  const { count, filter, filterEffort = count * FILTER_EFFORT, isExact } = options;
+function search(set: VectorSet, vector: Float32Array, options: VsimOptions): NearestRows {
+  const { count, filter, filterEf = count * FILTER_EF_PER_RESULT, isExact } = options;
   const accepts =
     filter &&
     ((index: number): boolean => {
       const attributes = set.attributesAt(index);
       return attributes !== '' && filter(attributes);
     });
-  const effort = isExact ? count : Math.max(count, options.effort);
-  return set.search(vector, { effort, accepts, isExact, maxVisited: filter && filterEffort });
+  const ef = isExact ? count : Math.max(count, options.ef);
+  return set.search(vector, { ef, accepts, isExact, maxVisited: filter && filterEf });
 }
 
-interface ReplyOptions extends Options {
+interface ReplyOptions extends VsimOptions {
   readonly resp: 2 | 3;
 }
 

@@ -10,7 +10,7 @@ import type { KeySource, MeasureOptions, ModuleValue, Value } from '../keyspace/
 import { sampledStringBytes } from '../keyspace/value/value-size.ts';
 import { HnswGraph, type SearchOptions } from './search/graph.ts';
 import type { NearestRows } from './search/link.ts';
-import { type Precision, VectorRows } from './search/rows.ts';
+import { type Quantization, VectorRows } from './search/rows.ts';
 import { scanRows } from './search/scan.ts';
 import { normalise, type Projection, project } from './search/unit-vector.ts';
 
@@ -20,7 +20,7 @@ const MAX_LINEAR_SCAN_SIZE = 1000;
 /** The settings of a vector set, which are fixed when it is created. */
 export interface VectorSettings {
   readonly dimension: number;
-  readonly precision: Precision;
+  readonly quantization: Quantization;
   /** The number of links that a new element gets in the graph (the M option). */
   readonly links: number;
   /** Reduces input vectors to `dimension`, if the set was created with REDUCE. */
@@ -36,7 +36,7 @@ export interface NewElement {
    */
   readonly vector: Float32Array;
   /** The search effort for finding the element's neighbours (the EF option). */
-  readonly effort: number;
+  readonly ef: number;
   /** The element's JSON attributes. If undefined, an existing element keeps its current attributes. */
   readonly attributes: ByteString | undefined;
 }
@@ -56,23 +56,23 @@ export interface StoredElement {
 
 export class VectorSet implements ModuleValue<'vectorset'> {
   readonly type = 'vectorset';
-  readonly form: VectorSettings;
+  readonly settings: VectorSettings;
   /** An ID that is unique within the engine. VINFO reports it as `vset-uid`. */
   readonly id: number;
   #elements = new KeyTable();
   #graph: HnswGraph;
   /** Parallel arrays, indexed by place: each element's original vector length, sequence number and attributes. */
   #lengths: number[] = [];
-  #numbers: number[] = [];
+  #sequenceNumbers: number[] = [];
   #attributes: ByteString[] = [];
   #attributeCount = 0;
-  #lastNumber = 0;
+  #lastSequenceNumber = 0;
 
   constructor(form: VectorSettings, id: number) {
-    this.form = form;
+    this.settings = form;
     this.id = id;
     this.#graph = new HnswGraph(
-      new VectorRows(form.precision, form.dimension, form.links * 2 + 1),
+      new VectorRows(form.quantization, form.dimension, form.links * 2 + 1),
       form.links,
     );
   }
@@ -87,13 +87,13 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   }
 
   /** The highest sequence number assigned so far. */
-  get lastNumber(): number {
-    return this.#lastNumber;
+  get lastSequenceNumber(): number {
+    return this.#lastSequenceNumber;
   }
 
   /** Tries to allocate room for one more element, and returns whether that succeeded. */
-  hasRoom(): boolean {
-    if (this.size >= this.#vectors.most) return false;
+  tryReserve(): boolean {
+    if (this.size >= this.#vectors.maxRows) return false;
     try {
       this.#graph.reserve();
       return true;
@@ -112,7 +112,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   }
 
   /** Returns an element's place, or -1 if it isn't in the set. */
-  find(element: ByteString): number {
+  indexOf(element: ByteString): number {
     return this.#elements.find(element);
   }
 
@@ -124,35 +124,42 @@ export class VectorSet implements ModuleValue<'vectorset'> {
     return this.#attributes[index] as ByteString;
   }
 
-  numberAt(index: number): number {
-    return this.#numbers[index] as number;
+  sequenceNumberAt(index: number): number {
+    return this.#sequenceNumbers[index] as number;
   }
 
   /** Returns the index of every element, ordered from the oldest element to the newest. */
   indexesByAge(): number[] {
-    return this.#numbers.map((_, index) => index).sort((a, b) => this.numberAt(a) - this.numberAt(b));
+    return this.#sequenceNumbers
+      .map((_, index) => index)
+      .sort((a, b) => this.sequenceNumberAt(a) - this.sequenceNumberAt(b));
   }
 
-  at(index: number): StoredElement {
+  storedElementAt(index: number): StoredElement {
     return {
       element: this.elementAt(index),
       raw: this.#vectors.raw(index),
       range: this.#vectors.rangeOf(index),
       length: this.#lengths[index] as number,
-      number: this.#numbers[index] as number,
+      number: this.#sequenceNumbers[index] as number,
       attributes: this.attributesAt(index),
     };
   }
 
   /** Adds an element, or replaces its vector if it exists. Returns true if the element is new. */
-  add({ element, vector, effort, attributes }: NewElement, random: () => number): boolean {
-    const before = this.find(element);
+  add({ element, vector, ef, attributes }: NewElement, random: () => number): boolean {
+    const before = this.indexOf(element);
     const stored = before < 0 ? EMPTY : this.attributesAt(before);
     if (before >= 0) this.removeAt(before);
     const { components, length } = normalise(this.#project(vector));
     const index = this.#vectors.add(components);
-    this.#register({ element, length, number: this.#lastNumber + 1, attributes: attributes ?? stored });
-    this.#graph.add(index, effort, random());
+    this.#registerElement({
+      element,
+      length,
+      number: this.#lastSequenceNumber + 1,
+      attributes: attributes ?? stored,
+    });
+    this.#graph.add(index, ef, random());
     return before < 0;
   }
 
@@ -162,16 +169,17 @@ export class VectorSet implements ModuleValue<'vectorset'> {
    */
   restore(stored: StoredElement, height: number): void {
     const index = this.#vectors.addRaw(stored.raw, stored.range);
-    this.#register(stored);
-    this.#graph.place(index, height);
+    this.#registerElement(stored);
+    this.#graph.addUnlinked(index, height);
   }
 
   removeAt(index: number): void {
     if (this.attributesAt(index) !== EMPTY) this.#attributeCount--;
     const last = this.#elements.removeAt(index);
-    for (const column of [this.#lengths, this.#numbers] as number[][]) column[index] = column[last] as number;
+    for (const column of [this.#lengths, this.#sequenceNumbers] as number[][])
+      column[index] = column[last] as number;
     this.#attributes[index] = this.#attributes[last] as ByteString;
-    for (const column of [this.#lengths, this.#numbers, this.#attributes]) column.pop();
+    for (const column of [this.#lengths, this.#sequenceNumbers, this.#attributes]) column.pop();
     this.#graph.remove(index);
   }
 
@@ -185,9 +193,11 @@ export class VectorSet implements ModuleValue<'vectorset'> {
    * or -1.
    */
   vectorAt(index: number): Float32Array {
-    const components = this.#vectors.read(index);
+    const components = this.#vectors.dequantize(index);
     const length = this.#lengths[index] as number;
-    return this.form.precision === 'bit' ? components : components.map((component) => component * length);
+    return this.settings.quantization === 'bit'
+      ? components
+      : components.map((component) => component * length);
   }
 
   /**
@@ -196,7 +206,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   search(vector: Float32Array, options: SearchOptions & { readonly isExact: boolean }): NearestRows {
     this.#vectors.setQuery(normalise(this.#project(vector)).components);
     if (options.isExact || this.size <= MAX_LINEAR_SCAN_SIZE)
-      return scanRows(this.#vectors, options, (index) => this.#numbers[index] as number);
+      return scanRows(this.#vectors, options, (index) => this.#sequenceNumbers[index] as number);
     return this.#graph.search(options);
   }
 
@@ -204,7 +214,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   distances(index: number, others: ArrayLike<number>): number[] {
     this.#vectors.setQueryRow(index);
     this.#vectors.ids.set(others);
-    this.#vectors.compare(others.length);
+    this.#vectors.computeDistances(others.length);
     return [...this.#vectors.distances.subarray(0, others.length)];
   }
 
@@ -214,7 +224,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
 
   *digestStrings(): Iterable<readonly [string, string]> {
     for (let index = 0; index < this.size; index++) {
-      const { element, raw, attributes } = this.at(index);
+      const { element, raw, attributes } = this.storedElementAt(index);
       yield [element, Buffer.from(raw).latin1Slice() + attributes];
     }
   }
@@ -228,30 +238,30 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   }
 
   clone(): VectorSet {
-    const copy = new VectorSet(this.form, this.id);
+    const copy = new VectorSet(this.settings, this.id);
     copy.#elements = this.#elements.clone();
     copy.#graph = this.#graph.clone(this.#vectors.clone());
     copy.#lengths = this.#lengths.slice();
-    copy.#numbers = this.#numbers.slice();
+    copy.#sequenceNumbers = this.#sequenceNumbers.slice();
     copy.#attributes = this.#attributes.slice();
     copy.#attributeCount = this.#attributeCount;
-    copy.#lastNumber = this.#lastNumber;
+    copy.#lastSequenceNumber = this.#lastSequenceNumber;
     return copy;
   }
 
   #project(vector: Float32Array): Float32Array {
-    const { projection, dimension } = this.form;
+    const { projection, dimension } = this.settings;
     // As in Redis, a vector that already has the reduced dimension isn't projected.
     return projection === undefined || vector.length === dimension ? vector : project(projection, vector);
   }
 
-  #register({ element, length, number, attributes }: Omit<StoredElement, 'raw' | 'range'>): void {
+  #registerElement({ element, length, number, attributes }: Omit<StoredElement, 'raw' | 'range'>): void {
     this.#elements.add(element);
     this.#lengths.push(length);
-    this.#numbers.push(number);
+    this.#sequenceNumbers.push(number);
     this.#attributes.push(attributes);
     if (attributes !== EMPTY) this.#attributeCount++;
-    if (number > this.#lastNumber) this.#lastNumber = number;
+    if (number > this.#lastSequenceNumber) this.#lastSequenceNumber = number;
   }
 }
 

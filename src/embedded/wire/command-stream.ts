@@ -25,11 +25,11 @@ export class CommandStream {
   readonly #destination: Destination;
   #database = ANY_DATABASE;
   /** Whether a transaction's first SELECT is sent before MULTI. */
-  selectsEarly: boolean;
+  selectsBeforeMulti: boolean;
 
   constructor(destination: Destination, reservedBytes = 0) {
     this.#destination = destination;
-    this.selectsEarly = destination === 'replicas';
+    this.selectsBeforeMulti = destination === 'replicas';
     this.writer = new RequestWriter(reservedBytes);
   }
 
@@ -39,38 +39,38 @@ export class CommandStream {
   }
 
   /** Counts the commands in a unit that are meant for this destination. */
-  count(unit: readonly StreamCommand[]): number {
+  countCommands(unit: readonly StreamCommand[]): number {
     let count = 0;
     for (const { only } of unit) if (only === undefined || only === this.#destination) count++;
     return count;
   }
 
-  /** Encodes the commands in a unit that are meant for this destination. `count` is the number of those commands. */
-  add(unit: readonly StreamCommand[], count = this.count(unit)): void {
+  /** Encodes the commands in a unit that are meant for this destination. `countCommands` is the number of those commands. */
+  add(unit: readonly StreamCommand[], count = this.countCommands(unit)): void {
     const { writer } = this;
     const isOwn = ({ only }: StreamCommand): boolean => only === undefined || only === this.#destination;
     if (count > 1) {
       // Like Redis 7.0, send SELECT before MULTI, since consumers of the stream may not expect it inside the
       // transaction.
-      if (this.selectsEarly) this.#select(unit.find(isOwn)?.db);
-      writer.command(MULTI);
+      if (this.selectsBeforeMulti) this.#select(unit.find(isOwn)?.db);
+      writer.writeCommand(MULTI);
     }
     for (const command of unit) {
       if (!isOwn(command)) continue;
       this.#select(command.db);
-      writer.command(command.argv);
+      writer.writeCommand(command.argv);
     }
-    if (count > 1) writer.command(EXEC);
+    if (count > 1) writer.writeCommand(EXEC);
   }
 
   #select(db = ANY_DATABASE): void {
     if (db === this.#database || db === ANY_DATABASE) return;
-    this.writer.command([bytes('SELECT'), bytes(String(db))]);
+    this.writer.writeCommand([bytes('SELECT'), bytes(String(db))]);
     this.#database = db;
   }
 
   /** Forces a SELECT before the next command. Call this when a new reader joins, since it has no database selected. */
-  forgetDatabase(): void {
+  forceNextSelect(): void {
     this.#database = ANY_DATABASE;
   }
 }

@@ -5,19 +5,19 @@
  * networking.c, even for NUL bytes in length lines.
  */
 import { type ByteString, EMPTY, MAX_STRING_BYTES } from '../../base/bytes.ts';
-import { textAt } from '../../base/memory/latin1.ts';
+import { readLatin1 } from '../../base/memory/latin1.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 import type { NameTable } from './name-table.ts';
 import {
-  BULK_LIMIT,
-  expectedBulk,
-  INLINE_LIMIT,
-  MULTIBULK_LIMIT,
+  DEFAULT_MAX_BULK_BYTES,
+  expectedBulkError,
+  MAX_ARGUMENT_COUNT,
+  MAX_INLINE_BYTES,
+  MAX_UNAUTHENTICATED_ARGUMENTS,
+  MAX_UNAUTHENTICATED_BULK_BYTES,
   ProtocolError,
-  RESTRICTED_BULK_LIMIT,
-  RESTRICTED_MULTIBULK_LIMIT,
-  type Violation,
+  type ProtocolErrorMessage,
 } from './protocol-error.ts';
 
 const CR = 13;
@@ -30,40 +30,40 @@ const ZERO = 48;
 const MIN_REQUEST_BYTES = 10;
 
 /** The longest argument that the fast path decodes. Longer ones take the general path, which checks the size limits. */
-const SHORT_ARGUMENT = 9_999;
+const MAX_FAST_ARGUMENT_BYTES = 9_999;
 
 /**
  * Arguments up to this length (enough for a script's SHA1) are compared with the same argument of the previous request,
  * so that an identical string can be reused.
  */
-const REPEATED_LENGTH = 40;
+const MAX_REUSED_ARGUMENT_BYTES = 40;
 
 /** Memory overhead for each argument of a partial request. */
-const ARGUMENT_OVERHEAD = 32;
+const ARGUMENT_OVERHEAD_BYTES = 32;
 
 /** The maximum number of requests decoded ahead, which is roughly how many cache misses the CPU can overlap. */
 const MAX_LOOKAHEAD = 16;
-const NONE: readonly never[] = [];
+const EMPTY_ARRAY: readonly never[] = [];
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
 export class RequestDecoder<C> {
   /** Longest allowed argument (`proto-max-bulk-len`), at least 1 MiB. Default 512 MiB. */
-  maxBulkBytes = BULK_LIMIT;
+  maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
   /** True until the client has authenticated, during which time lower limits apply. */
-  restricted = false;
+  isUnauthenticated = false;
 
   readonly #names: NameTable<C>;
   #chunk = EMPTY_BUFFER;
-  #at = 0;
+  #offset = 0;
   #end = 0;
   /** Whether the unread input is in `#backlog`, rather than in the caller's chunk, which the caller may overwrite. */
-  #isOwned = true;
+  #isInputInBacklog = true;
   readonly #backlog = new GrowingBuffer();
   /** The start of a line or argument that continues in the next chunk. */
   readonly #tail = new GrowingBuffer();
   /** The number of bytes of `#tail` that have already been searched for a line ending. */
-  #scanned = 0;
+  #scannedTailBytes = 0;
   /**
    * The number of arguments still missing from the current request. `#bulkLength` is the next one's length, or -1 if
    * unknown.
@@ -73,12 +73,12 @@ export class RequestDecoder<C> {
   #partialArgv: ByteString[] = [];
   #partialBytes = 0;
   #hasFailed = false;
-  /** The latest batch of decoded requests. Those from index `#taken` on haven't been returned by `next` yet. */
+  /** The latest batch of decoded requests. Those from index `#takenCount` on haven't been returned by `next` yet. */
   #requests: readonly ByteString[][] = [[]];
-  #taken = 1;
+  #takenCount = 1;
   /** For each request in the batch, its command and its end offset in the chunk. */
   readonly #commands: (C | undefined)[] = [undefined];
-  readonly #ends: number[] = [0];
+  readonly #endOffsets: number[] = [0];
 
   constructor(names: NameTable<C>) {
     this.#names = names;
@@ -86,38 +86,38 @@ export class RequestDecoder<C> {
 
   /** The current request's command name and arguments. Never empty after `next` has returned true. */
   get argv(): ByteString[] {
-    return this.#requests[this.#taken - 1] as ByteString[];
+    return this.#requests[this.#takenCount - 1] as ByteString[];
   }
 
   /** The command named by `argv[0]`, or undefined if it is unknown. */
   get command(): C | undefined {
-    return this.#commands[this.#taken - 1];
+    return this.#commands[this.#takenCount - 1];
   }
 
-  /** Adds `chunk[start, end)` to the input. Don't modify the chunk until you have called `retain`. */
+  /** Adds `chunk[start, end)` to the input. Don't modify the chunk until you have called `copyUnreadInput`. */
   feed(chunk: Buffer, start: number, end: number): void {
     if (this.#hasFailed) return;
     this.#dropLookahead();
-    if (this.#at < this.#end) {
-      this.retain();
-      this.#backlog.drop(this.#at);
+    if (this.#offset < this.#end) {
+      this.copyUnreadInput();
+      this.#backlog.drop(this.#offset);
       this.#backlog.append(chunk, start, end);
-      this.#readBacklog();
+      this.#switchToBacklog();
       return;
     }
     this.#chunk = chunk;
-    this.#at = start;
+    this.#offset = start;
     this.#end = end;
-    this.#isOwned = false;
+    this.#isInputInBacklog = false;
   }
 
   /** Copies the unread input, so that the caller may overwrite its chunk. */
-  retain(): void {
+  copyUnreadInput(): void {
     this.#dropLookahead();
-    if (this.#isOwned && this.#at < this.#end) return;
+    if (this.#isInputInBacklog && this.#offset < this.#end) return;
     this.#backlog.clear();
-    if (this.#at < this.#end) this.#backlog.append(this.#chunk, this.#at, this.#end);
-    this.#readBacklog();
+    if (this.#offset < this.#end) this.#backlog.append(this.#chunk, this.#offset, this.#end);
+    this.#switchToBacklog();
   }
 
   /** Bytes of input that aren't part of a complete request yet. */
@@ -127,15 +127,15 @@ export class RequestDecoder<C> {
 
   /** Bytes of input that haven't been parsed into an argument yet. */
   get unreadBytes(): number {
-    return this.#end - this.#at + this.#tail.length;
+    return this.#end - this.#offset + this.#tail.length;
   }
 
   /**
    * Describes the partial request: its argument count and size so far, and the declared length of the next argument.
    */
-  get begun(): { readonly count: number; readonly bytes: number; readonly nextBytes: number } {
+  get partialRequest(): { readonly count: number; readonly bytes: number; readonly nextBytes: number } {
     const count = this.#partialArgv.length;
-    const bytes = this.#partialBytes - count * ARGUMENT_OVERHEAD;
+    const bytes = this.#partialBytes - count * ARGUMENT_OVERHEAD_BYTES;
     return { count, bytes, nextBytes: Math.max(0, this.#bulkLength) };
   }
 
@@ -144,9 +144,9 @@ export class RequestDecoder<C> {
    * @throws ProtocolError for malformed input, after which the decoder ignores all further input
    */
   next(): boolean {
-    if (this.restricted) this.#dropLookahead();
-    else if (this.hasAhead || this.#decodeAhead()) {
-      this.#at = this.#ends[this.#taken++] as number;
+    if (this.isUnauthenticated) this.#dropLookahead();
+    else if (this.hasLookahead || this.#decodeAhead()) {
+      this.#offset = this.#endOffsets[this.#takenCount++] as number;
       return true;
     }
     try {
@@ -158,35 +158,37 @@ export class RequestDecoder<C> {
   }
 
   /** Whether any requests were decoded ahead and haven't been returned by `next` yet. */
-  get hasAhead(): boolean {
-    return this.#taken < this.#requests.length;
+  get hasLookahead(): boolean {
+    return this.#takenCount < this.#requests.length;
   }
 
   /**
    * Decodes upcoming requests early and returns them, stopping at the first that is incomplete or needs the slow path.
-   * Returns nothing if `hasAhead` is already true. You must still consume the requests with `next`.
+   * Returns nothing if `hasLookahead` is already true. You must still consume the requests with `next`.
    */
   lookAhead(): readonly (readonly ByteString[])[] {
-    return !this.restricted && !this.hasAhead && this.#decodeAhead() ? this.#requests : NONE;
+    return !this.isUnauthenticated && !this.hasLookahead && this.#decodeAhead()
+      ? this.#requests
+      : EMPTY_ARRAY;
   }
 
   /** Decodes a batch on the fast path. Returns false if the next request is incomplete or needs the slow path. */
   #decodeAhead(): boolean {
-    if (this.#end - this.#at < MIN_REQUEST_BYTES || this.#missingArguments > 0 || this.#tail.length > 0)
+    if (this.#end - this.#offset < MIN_REQUEST_BYTES || this.#missingArguments > 0 || this.#tail.length > 0)
       return false;
     const requests: ByteString[][] = [];
     let before = this.argv;
-    let at = this.#at;
+    let at = this.#offset;
     while (requests.length < MAX_LOOKAHEAD) {
       const argv = this.#decodeCompleteAt(at, requests.length, before);
       if (argv === undefined) break;
-      at = this.#ends[requests.length] as number;
+      at = this.#endOffsets[requests.length] as number;
       requests.push(argv);
       before = argv;
     }
     if (requests.length === 0) return false;
     this.#requests = requests;
-    this.#taken = 0;
+    this.#takenCount = 0;
     return true;
   }
 
@@ -195,10 +197,10 @@ export class RequestDecoder<C> {
    * its argument strings.
    */
   #dropLookahead(): void {
-    if (this.#requests.length === 1 && this.#taken === 1) return;
-    this.#requests = [this.#taken === 0 ? [] : this.argv];
-    this.#commands[0] = this.#commands[Math.max(0, this.#taken - 1)];
-    this.#taken = 1;
+    if (this.#requests.length === 1 && this.#takenCount === 1) return;
+    this.#requests = [this.#takenCount === 0 ? [] : this.argv];
+    this.#commands[0] = this.#commands[Math.max(0, this.#takenCount - 1)];
+    this.#takenCount = 1;
   }
 
   /**
@@ -232,24 +234,24 @@ export class RequestDecoder<C> {
         const digit = (chunk[at] as number) - ZERO;
         if (digit < 0 || digit > 9 || length === 0) return undefined;
         length = length * 10 + digit;
-        if (++at >= end || length > SHORT_ARGUMENT) return undefined;
+        if (++at >= end || length > MAX_FAST_ARGUMENT_BYTES) return undefined;
       }
       at += 2;
       if (at + length + 2 > end) return undefined;
       if (i > 0)
         argv[i] =
-          i < before.length && isAt(before[i] as ByteString, chunk, at, length)
+          i < before.length && matchesAt(before[i] as ByteString, chunk, at, length)
             ? (before[i] as ByteString)
-            : textAt(chunk, at, length);
+            : readLatin1(chunk, at, length);
       else {
-        const entry = length === 0 ? undefined : this.#names.at(chunk, at, length);
-        const name = entry === undefined ? textAt(chunk, at, length) : entry.text;
+        const entry = length === 0 ? undefined : this.#names.findInBuffer(chunk, at, length);
+        const name = entry === undefined ? readLatin1(chunk, at, length) : entry.text;
         command = entry === undefined ? this.#names.find(name) : entry.value;
         argv = allocateArgv(name, count);
       }
       at += length + 2;
     }
-    this.#ends[index] = at;
+    this.#endOffsets[index] = at;
     this.#commands[index] = command;
     return argv;
   }
@@ -259,8 +261,8 @@ export class RequestDecoder<C> {
     for (;;) {
       if (this.#missingArguments > 0) return this.#readArguments();
       const isInTail = this.#tail.length > 0;
-      if (!isInTail && this.#at === this.#end) return false;
-      const first = isInTail ? this.#tail.bytes[0] : this.#chunk[this.#at];
+      if (!isInTail && this.#offset === this.#end) return false;
+      const first = isInTail ? this.#tail.bytes[0] : this.#chunk[this.#offset];
       if (first === STAR) {
         if (!this.#readCount()) return false;
       } else {
@@ -268,7 +270,7 @@ export class RequestDecoder<C> {
         if (line === undefined) return false;
         const args = splitArguments(line.endsWith('\r') ? line.slice(0, -1) : line);
         if (args === undefined) throw new ProtocolError('unbalanced quotes in request');
-        if (args.length > 0) return this.#accept(args);
+        if (args.length > 0) return this.#setCurrentRequest(args);
       }
     }
   }
@@ -278,8 +280,9 @@ export class RequestDecoder<C> {
     const line = this.#readLine(CR, 'too big mbulk count string');
     if (line === undefined) return false;
     const count = parseInteger(line);
-    if (count === undefined || count > MULTIBULK_LIMIT) throw new ProtocolError('invalid multibulk length');
-    if (count > RESTRICTED_MULTIBULK_LIMIT && this.restricted)
+    if (count === undefined || count > MAX_ARGUMENT_COUNT)
+      throw new ProtocolError('invalid multibulk length');
+    if (count > MAX_UNAUTHENTICATED_ARGUMENTS && this.isUnauthenticated)
       throw new ProtocolError('unauthenticated multibulk length');
     this.#missingArguments = Math.max(count, 0);
     return true;
@@ -293,32 +296,32 @@ export class RequestDecoder<C> {
       this.#bulkLength = -1;
       this.#missingArguments--;
       this.#partialArgv.push(argument);
-      this.#partialBytes += argument.length + ARGUMENT_OVERHEAD;
+      this.#partialBytes += argument.length + ARGUMENT_OVERHEAD_BYTES;
     }
     const argv = this.#partialArgv;
     this.#partialArgv = [];
     this.#partialBytes = 0;
-    return this.#accept(argv);
+    return this.#setCurrentRequest(argv);
   }
 
   /** Reads `$n`. A JS string holds at most 2^29 - 24 characters, so our limit is 24 bytes below Redis's 512 MiB. */
   #readBulkLength(): boolean {
     const line = this.#readLine(CR, 'too big bulk count string');
     if (line === undefined) return false;
-    if (line.charCodeAt(0) !== DOLLAR) throw expectedBulk(line === '' ? '\r' : line.charAt(0));
+    if (line.charCodeAt(0) !== DOLLAR) throw expectedBulkError(line === '' ? '\r' : line.charAt(0));
     const length = parseInteger(line);
     const max = Math.min(this.maxBulkBytes, MAX_STRING_BYTES);
     if (length === undefined || length < 0 || length > max) throw new ProtocolError('invalid bulk length');
-    if (length > RESTRICTED_BULK_LIMIT && this.restricted)
+    if (length > MAX_UNAUTHENTICATED_BULK_BYTES && this.isUnauthenticated)
       throw new ProtocolError('unauthenticated bulk length');
     this.#bulkLength = length;
     return true;
   }
 
-  #accept(argv: ByteString[]): boolean {
+  #setCurrentRequest(argv: ByteString[]): boolean {
     this.#requests = [argv];
     this.#commands[0] = this.#names.find(argv[0] as ByteString);
-    this.#taken = 1;
+    this.#takenCount = 1;
     return true;
   }
 
@@ -326,54 +329,55 @@ export class RequestDecoder<C> {
   #readBulk(length: number): ByteString | undefined {
     const tail = this.#tail;
     const size = length + 2;
-    if (tail.length === 0 && this.#end - this.#at >= size) {
-      const text = textAt(this.#chunk, this.#at, length);
-      this.#at += size;
+    if (tail.length === 0 && this.#end - this.#offset >= size) {
+      const text = readLatin1(this.#chunk, this.#offset, length);
+      this.#offset += size;
       return text;
     }
-    this.#intoTail(Math.min(this.#at + size - tail.length, this.#end), size);
+    this.#appendToTail(Math.min(this.#offset + size - tail.length, this.#end), size);
     if (tail.length < size) return undefined;
-    const text = textAt(tail.bytes, 0, length);
+    const text = readLatin1(tail.bytes, 0, length);
     tail.clear();
     return text;
   }
 
   /** Reads a line, excluding its terminator: either CR followed by any byte, or LF. */
-  #readLine(terminator: number, tooLong: Violation): string | undefined {
+  #readLine(terminator: number, tooLong: ProtocolErrorMessage): string | undefined {
     const tail = this.#tail;
     const width = terminator === CR ? 2 : 1;
     for (;;) {
-      const inTail = lineEnd(tail.bytes, this.#scanned, tail.length, terminator);
+      const inTail = findLineEnd(tail.bytes, this.#scannedTailBytes, tail.length, terminator);
       if (inTail >= 0 && inTail + width <= tail.length) {
         const line = tail.bytes.latin1Slice(0, inTail);
         tail.clear();
         return line;
       }
-      this.#scanned = inTail >= 0 ? inTail : ~inTail;
-      const inChunk = inTail >= 0 ? this.#at - 1 : lineEnd(this.#chunk, this.#at, this.#end, terminator);
+      this.#scannedTailBytes = inTail >= 0 ? inTail : ~inTail;
+      const inChunk =
+        inTail >= 0 ? this.#offset - 1 : findLineEnd(this.#chunk, this.#offset, this.#end, terminator);
       const end = inChunk + width;
       if (tail.length === 0 && inChunk >= 0 && end <= this.#end) {
-        const line = this.#chunk.latin1Slice(this.#at, inChunk);
-        this.#at = end;
+        const line = this.#chunk.latin1Slice(this.#offset, inChunk);
+        this.#offset = end;
         return line;
       }
-      if (this.#at === this.#end) break;
-      this.#intoTail(inChunk >= 0 || inTail >= 0 ? Math.min(end, this.#end) : this.#end);
+      if (this.#offset === this.#end) break;
+      this.#appendToTail(inChunk >= 0 || inTail >= 0 ? Math.min(end, this.#end) : this.#end);
     }
-    if (tail.length > INLINE_LIMIT) throw new ProtocolError(tooLong);
+    if (tail.length > MAX_INLINE_BYTES) throw new ProtocolError(tooLong);
     return undefined;
   }
 
-  #intoTail(end: number, max?: number): void {
-    this.#tail.append(this.#chunk, this.#at, end, max);
-    this.#at = end;
+  #appendToTail(end: number, max?: number): void {
+    this.#tail.append(this.#chunk, this.#offset, end, max);
+    this.#offset = end;
   }
 
-  #readBacklog(): void {
+  #switchToBacklog(): void {
     this.#chunk = this.#backlog.bytes;
-    this.#at = 0;
+    this.#offset = 0;
     this.#end = this.#backlog.length;
-    this.#isOwned = true;
+    this.#isInputInBacklog = true;
   }
 
   #fail(): void {
@@ -382,8 +386,8 @@ export class RequestDecoder<C> {
     this.#partialArgv = [];
     this.#partialBytes = 0;
     this.#tail.clear();
-    this.#at = this.#end;
-    this.retain();
+    this.#offset = this.#end;
+    this.copyUnreadInput();
   }
 }
 
@@ -392,7 +396,7 @@ export class RequestDecoder<C> {
  * Redis searches with strchr, which stops at a NUL, so a line containing a NUL never ends and eventually exceeds the
  * length limit.
  */
-function lineEnd(buffer: Buffer, start: number, end: number, terminator: number): number {
+function findLineEnd(buffer: Buffer, start: number, end: number, terminator: number): number {
   for (let i = start; i < end; i++) {
     const byte = buffer[i];
     if (byte === terminator) return i;
@@ -406,8 +410,8 @@ function lineEnd(buffer: Buffer, start: number, end: number, terminator: number)
  * field names, options or a script's SHA1. Reusing the same string saves memory, and the time to create and hash it.
  * The comparison runs backwards, because numbered keys differ at the end.
  */
-function isAt(arg: ByteString, chunk: Buffer, at: number, length: number): boolean {
-  if (arg.length !== length || length > REPEATED_LENGTH) return false;
+function matchesAt(arg: ByteString, chunk: Buffer, at: number, length: number): boolean {
+  if (arg.length !== length || length > MAX_REUSED_ARGUMENT_BYTES) return false;
   for (let i = length - 1; i >= 0; i--) if (chunk[at + i] !== arg.charCodeAt(i)) return false;
   return true;
 }

@@ -22,7 +22,7 @@ import {
   Verbatim,
 } from '../../base/reply.ts';
 
-const FIRST_CAPACITY = 1024;
+const INITIAL_CAPACITY = 1024;
 
 /**
  * When the writer is reset, a buffer larger than this is freed if less than a quarter of it was used. A buffer larger
@@ -32,13 +32,13 @@ const IDLE_CAPACITY = 64 * 1024;
 const RETAINED_CAPACITY = 1024 * 1024;
 
 /** Up to this length, a loop over the characters is faster than the native copy (measured: equal at 24–28). */
-const LOOP_LIMIT = 24;
+const MAX_LOOP_WRITE_LENGTH = 24;
 
 /** Up to this length, a loop is faster than the native copy between buffers. */
-const COPY_LOOP_LIMIT = 64;
+const MAX_LOOP_COPY_BYTES = 64;
 
 /** The longest header: type, sign, 19 digits, CRLF. */
-const HEADER_BYTES = 24;
+const MAX_HEADER_BYTES = 24;
 
 /** The maximum buffer size, because Node's string writing methods take 31-bit offsets. */
 const MAX_CAPACITY = 2 ** 31 - 1;
@@ -76,7 +76,7 @@ export class ReplyWriter {
   /** The current depth of nested arrays, up to MAX_RECURSION. */
   #depth = 0;
   /** An explicit stack for arrays nested deeper than MAX_RECURSION, each with the index of its next element. */
-  readonly #open: { readonly items: readonly Reply[]; next: number }[] = [];
+  readonly #openArrays: { readonly items: readonly Reply[]; next: number }[] = [];
 
   /** @param shortens whether to write doubles in their shortest form instead of with 17 digits */
   constructor({ shortens = false }: { readonly shortens?: boolean } = {}) {
@@ -101,7 +101,7 @@ export class ReplyWriter {
     const length = this.#length;
     const source = this.#buffer;
     const copy = Buffer.allocUnsafe(length);
-    if (length > COPY_LOOP_LIMIT) source.copy(copy, 0, 0, length);
+    if (length > MAX_LOOP_COPY_BYTES) source.copy(copy, 0, 0, length);
     else for (let i = 0; i < length; i++) copy[i] = source[i] as number;
     return copy;
   }
@@ -113,7 +113,7 @@ export class ReplyWriter {
     if (isIdle || capacity > RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
     this.#length = 0;
     this.#depth = 0;
-    if (this.#open.length > 0) this.#open.length = 0;
+    if (this.#openArrays.length > 0) this.#openArrays.length = 0;
   }
 
   /** Switches to a new buffer, so that anything `view` returned stays valid. */
@@ -134,72 +134,72 @@ export class ReplyWriter {
     this.#buffer = Buffer.from(this.#buffer.subarray(0, length));
     this.#length = length;
     this.#depth = 0;
-    this.#open.length = 0;
+    this.#openArrays.length = 0;
   }
 
   /** Appends one reply in the client's protocol. @throws RangeError if it is too large for a buffer */
   write(reply: Reply, resp: 2 | 3): void {
-    if (typeof reply === 'string') this.#bulk(reply);
-    else if (reply === OK) this.#line(STATUS, OK.text);
-    else if (typeof reply === 'number') this.#integer(reply);
-    else if (reply === null) this.#null(BULK, resp);
-    else if (Array.isArray(reply)) this.#items(ARRAY, reply, resp);
-    else if (reply instanceof Status) this.#line(STATUS, reply.text);
-    else if (reply instanceof ErrorReply) this.#line(ERROR, reply.text);
-    else this.#uncommon(reply as UncommonReply, resp);
+    if (typeof reply === 'string') this.#writeBulk(reply);
+    else if (reply === OK) this.#writeLine(STATUS, OK.text);
+    else if (typeof reply === 'number') this.#writeInteger(reply);
+    else if (reply === null) this.#writeNull(BULK, resp);
+    else if (Array.isArray(reply)) this.#writeAggregate(ARRAY, reply, resp);
+    else if (reply instanceof Status) this.#writeLine(STATUS, reply.text);
+    else if (reply instanceof ErrorReply) this.#writeLine(ERROR, reply.text);
+    else this.#writeUncommon(reply as UncommonReply, resp);
   }
 
-  #uncommon(reply: UncommonReply, resp: 2 | 3): void {
+  #writeUncommon(reply: UncommonReply, resp: 2 | 3): void {
     if (reply instanceof Double)
-      this.#double(reply.text ?? doubleText(reply.value, this.#shortensDoubles), resp);
-    else if (reply instanceof MapReply) this.#map(reply.flat, resp);
-    else if (reply instanceof SetReply) this.#items(resp === 2 ? ARRAY : SET, reply.items, resp);
-    else if (reply instanceof Push) this.#items(resp === 2 ? ARRAY : PUSH, reply.items, resp);
-    else if (reply instanceof NullArray) this.#null(ARRAY, resp);
+      this.#writeDouble(reply.text ?? formatDoubleReply(reply.value, this.#shortensDoubles), resp);
+    else if (reply instanceof MapReply) this.#writeMap(reply.flat, resp);
+    else if (reply instanceof SetReply) this.#writeAggregate(resp === 2 ? ARRAY : SET, reply.items, resp);
+    else if (reply instanceof Push) this.#writeAggregate(resp === 2 ? ARRAY : PUSH, reply.items, resp);
+    else if (reply instanceof NullArray) this.#writeNull(ARRAY, resp);
     else if (reply instanceof Sequence) for (const each of reply.replies) this.write(each, resp);
-    else if (reply instanceof Verbatim) this.#verbatim(reply, resp);
-    else if (reply instanceof BigNumber) this.#bigNumber(reply.digits, resp);
-    else if (reply instanceof Attributed) this.#attributed(reply, resp);
-    else if (typeof reply === 'bigint') this.#line(INTEGER, reply.toString());
-    else if (typeof reply === 'boolean') this.#boolean(reply, resp);
+    else if (reply instanceof Verbatim) this.#writeVerbatim(reply, resp);
+    else if (reply instanceof BigNumber) this.#writeBigNumber(reply.digits, resp);
+    else if (reply instanceof Attributed) this.#writeAttributed(reply, resp);
+    else if (typeof reply === 'bigint') this.#writeLine(INTEGER, reply.toString());
+    else if (typeof reply === 'boolean') this.#writeBoolean(reply, resp);
     else throw new TypeError(`not a reply: ${String(reply satisfies never)}`);
   }
 
-  #integer(value: number): void {
-    if (value >= 0 && value <= 0x7fffffff) this.#header(INTEGER, value);
-    else this.#line(INTEGER, Number.isSafeInteger(value) ? String(value) : BigInt(value).toString());
+  #writeInteger(value: number): void {
+    if (value >= 0 && value <= 0x7fffffff) this.#writeHeader(INTEGER, value);
+    else this.#writeLine(INTEGER, Number.isSafeInteger(value) ? String(value) : BigInt(value).toString());
   }
 
-  #bulk(text: ByteString): void {
+  #writeBulk(text: ByteString): void {
     const length = text.length;
-    this.#reserve(length + HEADER_BYTES);
-    this.#header(BULK, length);
+    this.#reserve(length + MAX_HEADER_BYTES);
+    this.#writeHeader(BULK, length);
     const buffer = this.#buffer;
     let at = this.#length;
-    if (length <= LOOP_LIMIT) for (let i = 0; i < length; i++) buffer[at++] = text.charCodeAt(i);
+    if (length <= MAX_LOOP_WRITE_LENGTH) for (let i = 0; i < length; i++) buffer[at++] = text.charCodeAt(i);
     else at += buffer.latin1Write(text, at, length);
     buffer[at] = CR;
     buffer[at + 1] = LF;
     this.#length = at + 2;
   }
 
-  #items(type: number, items: readonly Reply[], resp: 2 | 3): void {
-    this.#header(type, items.length);
-    this.#each(items, resp);
+  #writeAggregate(type: number, items: readonly Reply[], resp: 2 | 3): void {
+    this.#writeHeader(type, items.length);
+    this.#writeElements(items, resp);
   }
 
   /**
    * Writes an array's elements. Beyond MAX_RECURSION levels it uses an explicit stack, so that the JS stack can't
    * overflow.
    */
-  #each(items: readonly Reply[], resp: 2 | 3): void {
+  #writeElements(items: readonly Reply[], resp: 2 | 3): void {
     if (this.#depth < MAX_RECURSION) {
       this.#depth++;
       for (let i = 0; i < items.length; i++) this.write(items[i] as Reply, resp);
       this.#depth--;
       return;
     }
-    const open = this.#open;
+    const open = this.#openArrays;
     open.push({ items, next: 0 });
     if (open.length > 1) return;
     for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
@@ -208,53 +208,53 @@ export class ReplyWriter {
     }
   }
 
-  #map(flat: readonly Reply[], resp: 2 | 3): void {
-    this.#header(resp === 2 ? ARRAY : MAP, resp === 2 ? flat.length : flat.length >> 1);
-    this.#each(flat, resp);
+  #writeMap(flat: readonly Reply[], resp: 2 | 3): void {
+    this.#writeHeader(resp === 2 ? ARRAY : MAP, resp === 2 ? flat.length : flat.length >> 1);
+    this.#writeElements(flat, resp);
   }
 
-  #null(type: number, resp: 2 | 3): void {
-    if (resp === 3) this.#line(NULL, '');
-    else this.#line(type, '-1');
+  #writeNull(type: number, resp: 2 | 3): void {
+    if (resp === 3) this.#writeLine(NULL, '');
+    else this.#writeLine(type, '-1');
   }
 
-  #boolean(value: boolean, resp: 2 | 3): void {
-    if (resp === 3) this.#line(BOOLEAN, value ? 't' : 'f');
-    else this.#line(INTEGER, value ? '1' : '0');
+  #writeBoolean(value: boolean, resp: 2 | 3): void {
+    if (resp === 3) this.#writeLine(BOOLEAN, value ? 't' : 'f');
+    else this.#writeLine(INTEGER, value ? '1' : '0');
   }
 
   /** Writes a double like addReplyDouble in Redis. RESP2 has no double type, so it gets a bulk string. */
-  #double(text: ByteString, resp: 2 | 3): void {
-    if (resp === 3) this.#line(DOUBLE, text);
-    else this.#bulk(text);
+  #writeDouble(text: ByteString, resp: 2 | 3): void {
+    if (resp === 3) this.#writeLine(DOUBLE, text);
+    else this.#writeBulk(text);
   }
 
-  #verbatim(reply: Verbatim, resp: 2 | 3): void {
+  #writeVerbatim(reply: Verbatim, resp: 2 | 3): void {
     if (resp === 2) {
-      this.#bulk(reply.text);
+      this.#writeBulk(reply.text);
       return;
     }
-    this.#header(VERBATIM, reply.text.length + 4);
+    this.#writeHeader(VERBATIM, reply.text.length + 4);
     this.#reserve(reply.text.length + 6);
     this.#length += this.#buffer.latin1Write(`${reply.format}:${reply.text}\r\n`, this.#length);
   }
 
-  #bigNumber(digits: ByteString, resp: 2 | 3): void {
-    if (resp === 3) this.#line(BIG_NUMBER, digits);
-    else this.#bulk(digits);
+  #writeBigNumber(digits: ByteString, resp: 2 | 3): void {
+    if (resp === 3) this.#writeLine(BIG_NUMBER, digits);
+    else this.#writeBulk(digits);
   }
 
-  #attributed({ attributes, reply }: Attributed, resp: 2 | 3): void {
+  #writeAttributed({ attributes, reply }: Attributed, resp: 2 | 3): void {
     if (resp === 3) {
-      this.#header(ATTRIBUTE, attributes.length >> 1);
-      this.#each(attributes, resp);
+      this.#writeHeader(ATTRIBUTE, attributes.length >> 1);
+      this.#writeElements(attributes, resp);
     }
     this.write(reply, resp);
   }
 
   /** Writes a type byte, an integer from 0 to 2^31 - 1, and CRLF. */
-  #header(type: number, value: number): void {
-    this.#reserve(HEADER_BYTES);
+  #writeHeader(type: number, value: number): void {
+    this.#reserve(MAX_HEADER_BYTES);
     const buffer = this.#buffer;
     let at = this.#length;
     buffer[at++] = type;
@@ -273,7 +273,7 @@ export class ReplyWriter {
   }
 
   /** Writes a type byte, the text and CRLF. As in Redis, line breaks in the text become spaces. */
-  #line(type: number, text: string): void {
+  #writeLine(type: number, text: string): void {
     const length = text.length;
     this.#reserve(length + 3);
     const buffer = this.#buffer;
@@ -295,7 +295,7 @@ export class ReplyWriter {
   #grow(needed: number): void {
     if (needed > MAX_CAPACITY) throw new RangeError('the reply is larger than 2 GB');
     const doubled = Math.min(this.#buffer.length * 2, MAX_CAPACITY);
-    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, FIRST_CAPACITY));
+    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, INITIAL_CAPACITY));
     grown.set(this.view());
     this.#buffer = grown;
   }
@@ -304,15 +304,15 @@ export class ReplyWriter {
 type UncommonReply = Exclude<Reply, null | number | string | Status | ErrorReply | readonly Reply[]>;
 
 /** Below this limit, a multiple of 1/128 has at most 15 significant digits, so `String` prints its exact value. */
-const EXACT_LIMIT = 1e8;
-const EXACT_FRACTION = 128;
+const MAX_EXACT_DOUBLE = 1e8;
+const EXACT_DENOMINATOR = 128;
 
 /**
  * Formats a double. Numbers such as 3 and 1.5, whose shortest form is exact, take a fast path that is ten times
  * quicker.
  */
-function doubleText(value: number, shortens: boolean): ByteString {
-  const isExact = Math.abs(value) < EXACT_LIMIT && Number.isInteger(value * EXACT_FRACTION);
+function formatDoubleReply(value: number, shortens: boolean): ByteString {
+  const isExact = Math.abs(value) < MAX_EXACT_DOUBLE && Number.isInteger(value * EXACT_DENOMINATOR);
   if (isExact && !Object.is(value, -0)) return bytes(String(value));
   return shortens ? formatShortest(value) : formatG(value, 17);
 }

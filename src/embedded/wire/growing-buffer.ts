@@ -4,7 +4,7 @@
  */
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
-const FIRST_CAPACITY = 64;
+const INITIAL_CAPACITY = 64;
 
 /** When a buffer larger than this is emptied, it is freed instead of being reused. */
 const RETAINED_CAPACITY = 4 * 1024;
@@ -34,7 +34,7 @@ export class GrowingBuffer {
   }
 
   #grow(length: number, max: number): void {
-    const doubled = Math.max(this.bytes.length * 2, FIRST_CAPACITY);
+    const doubled = Math.max(this.bytes.length * 2, INITIAL_CAPACITY);
     const grown = Buffer.allocUnsafeSlow(Math.max(length, Math.min(doubled, max)));
     grown.set(this.bytes.subarray(0, this.length));
     this.bytes = grown;

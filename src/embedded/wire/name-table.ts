@@ -18,7 +18,7 @@ export interface NameEntry<C> {
  * The number of hash buckets. The table holds at most about 500 names (each command in lowercase and uppercase), so
  * collisions are rare.
  */
-const SLOTS = 4096;
+const BUCKET_COUNT = 4096;
 
 /** The source of commands, keyed by lowercase name. A Map satisfies this interface. */
 export interface NamedValues<C> {
@@ -26,7 +26,7 @@ export interface NamedValues<C> {
 }
 
 export class NameTable<C> {
-  readonly #slots: (NameEntry<C> | undefined)[] = new Array(SLOTS).fill(undefined);
+  readonly #buckets: (NameEntry<C> | undefined)[] = new Array(BUCKET_COUNT).fill(undefined);
   readonly #values: NamedValues<C>;
   readonly #registered = new Map<string, C>();
 
@@ -38,12 +38,12 @@ export class NameTable<C> {
    * Returns the entry for the name in `buffer[at, at + length)`, if `find` has seen it before. `length` must be at
    * least 1.
    */
-  at(buffer: Buffer, at: number, length: number): NameEntry<C> | undefined {
+  findInBuffer(buffer: Buffer, at: number, length: number): NameEntry<C> | undefined {
     const first = buffer[at] as number;
     const middle = buffer[at + (length >> 1)] as number;
     const last = buffer[at + length - 1] as number;
-    let entry = this.#slots[slotOf(length, first, middle, last)];
-    while (entry !== undefined && !isAt(entry.codes, buffer, at, length)) entry = entry.next;
+    let entry = this.#buckets[bucketOf(length, first, middle, last)];
+    while (entry !== undefined && !matchesAt(entry.codes, buffer, at, length)) entry = entry.next;
     return entry;
   }
 
@@ -61,16 +61,16 @@ export class NameTable<C> {
     this.#registered.set(text, value);
     const codes = Uint8Array.from(text, (char) => char.charCodeAt(0));
     const [first = 0, middle = 0, last = 0] = [codes[0], codes[codes.length >> 1], codes.at(-1)];
-    const slot = slotOf(codes.length, first, middle, last);
-    this.#slots[slot] = { text, value, codes, next: this.#slots[slot] };
+    const slot = bucketOf(codes.length, first, middle, last);
+    this.#buckets[slot] = { text, value, codes, next: this.#buckets[slot] };
   }
 }
 
-function slotOf(length: number, first: number, middle: number, last: number): number {
-  return ((length * 31) ^ (first * 7) ^ (middle * 61) ^ (last * 509)) & (SLOTS - 1);
+function bucketOf(length: number, first: number, middle: number, last: number): number {
+  return ((length * 31) ^ (first * 7) ^ (middle * 61) ^ (last * 509)) & (BUCKET_COUNT - 1);
 }
 
-function isAt(codes: Uint8Array, buffer: Buffer, at: number, length: number): boolean {
+function matchesAt(codes: Uint8Array, buffer: Buffer, at: number, length: number): boolean {
   if (codes.length !== length) return false;
   for (let i = 0; i < length; i++) if (codes[i] !== buffer[at + i]) return false;
   return true;

@@ -4,7 +4,7 @@
  * strings and aggregates, which no server sends, are rejected.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
-import { textAt } from '../../base/memory/latin1.ts';
+import { readLatin1 } from '../../base/memory/latin1.ts';
 import {
   BigNumber,
   Double,
@@ -20,10 +20,10 @@ import {
 import { GrowingBuffer } from './growing-buffer.ts';
 
 /** The maximum nesting depth of arrays, maps and sets. Real replies stay far below this. */
-const DEPTH_LIMIT = 1024;
+const MAX_DEPTH = 1024;
 
 /** The maximum length in bytes of a status, error or number line. Servers don't send longer ones. */
-const LINE_LIMIT = 1024 * 1024;
+const MAX_LINE_BYTES = 1024 * 1024;
 
 /**
  * Thrown for input that isn't valid RESP; `message` says what was wrong. The connection is unusable afterwards.
@@ -41,20 +41,20 @@ interface Frame {
 
 export class ReplyDecoder {
   readonly #input = new GrowingBuffer();
-  readonly #open: Frame[] = [];
-  #at = 0;
+  readonly #openFrames: Frame[] = [];
+  #offset = 0;
 
   /** Adds input. The chunk may be overwritten after the call. */
   feed(chunk: Buffer, start = 0, end = chunk.length): void {
     if (this.pendingBytes === 0) this.#input.clear();
-    else if (this.#at > 0) this.#input.drop(this.#at);
-    this.#at = 0;
+    else if (this.#offset > 0) this.#input.drop(this.#offset);
+    this.#offset = 0;
     this.#input.append(chunk, start, end);
   }
 
   /** Bytes of input that are not yet decoded. */
   get pendingBytes(): number {
-    return this.#input.length - this.#at;
+    return this.#input.length - this.#offset;
   }
 
   /**
@@ -77,19 +77,19 @@ export class ReplyDecoder {
     for (;;) {
       if (isFrame(current)) {
         if (current.left > 0) {
-          if (this.#open.length >= DEPTH_LIMIT)
-            throw new ReplyFormatError(`the reply is nested more than ${DEPTH_LIMIT} levels deep`);
-          this.#open.push(current);
+          if (this.#openFrames.length >= MAX_DEPTH)
+            throw new ReplyFormatError(`the reply is nested more than ${MAX_DEPTH} levels deep`);
+          this.#openFrames.push(current);
           return undefined;
         }
         if (current.type === '|') return undefined;
         current = finishFrame(current);
       }
-      const parent = this.#open.at(-1);
+      const parent = this.#openFrames.at(-1);
       if (parent === undefined) return current;
       parent.items.push(current);
       if (--parent.left > 0) return undefined;
-      this.#open.pop();
+      this.#openFrames.pop();
       current = parent;
     }
   }
@@ -99,31 +99,31 @@ export class ReplyDecoder {
    */
   #readValue(): Reply | Frame | undefined {
     const { bytes: buffer, length } = this.#input;
-    const lineEnd = length === 0 ? -1 : buffer.indexOf(13, this.#at);
+    const lineEnd = length === 0 ? -1 : buffer.indexOf(13, this.#offset);
     if (lineEnd < 0 || lineEnd + 1 >= length) {
-      if (length - this.#at > LINE_LIMIT)
-        throw new ReplyFormatError(`the reply has a line longer than ${LINE_LIMIT} bytes`);
+      if (length - this.#offset > MAX_LINE_BYTES)
+        throw new ReplyFormatError(`the reply has a line longer than ${MAX_LINE_BYTES} bytes`);
       return undefined;
     }
-    const type = String.fromCharCode(buffer[this.#at] as number);
-    const line = textAt(buffer, this.#at + 1, lineEnd - this.#at - 1);
-    if ('$=!'.includes(type)) return this.#readBulk(type, countOf(type, line), lineEnd + 2);
-    this.#at = lineEnd + 2;
-    if ('*~>%|'.includes(type)) return openFrame(type, countOf(type, line));
-    return scalarOf(type, line);
+    const type = String.fromCharCode(buffer[this.#offset] as number);
+    const line = readLatin1(buffer, this.#offset + 1, lineEnd - this.#offset - 1);
+    if ('$=!'.includes(type)) return this.#readBulk(type, parseCount(type, line), lineEnd + 2);
+    this.#offset = lineEnd + 2;
+    if ('*~>%|'.includes(type)) return openFrame(type, parseCount(type, line));
+    return parseScalar(type, line);
   }
 
   #readBulk(type: string, size: number, start: number): Reply | undefined {
     const end = start + Math.max(size + 2, 0);
     if (size < 0) {
-      this.#at = start;
+      this.#offset = start;
       return null;
     }
     if (size > MAX_STRING_BYTES)
       throw new ReplyFormatError(`the reply has a string that is too long (${size} bytes)`);
     if (end > this.#input.length) return undefined;
-    const text = textAt(this.#input.bytes, start, size);
-    this.#at = end;
+    const text = readLatin1(this.#input.bytes, start, size);
+    this.#offset = end;
     if (type === '!') return new ErrorReply(text);
     return type === '=' ? new Verbatim(bytes(text.slice(4)), text.slice(0, 3)) : text;
   }
@@ -151,20 +151,20 @@ function finishFrame(frame: Frame): Reply {
   }
 }
 
-function scalarOf(type: string, line: ByteString): Reply {
+function parseScalar(type: string, line: ByteString): Reply {
   switch (type) {
     case '+':
       return new Status(line);
     case '-':
       return new ErrorReply(line);
     case ':':
-      return integerOf(line);
+      return parseIntegerLine(line);
     case '_':
       return null;
     case '#':
       return line === 't';
     case ',':
-      return new Double(doubleOf(line));
+      return new Double(parseDoubleLine(line));
     case '(':
       return new BigNumber(line);
     default:
@@ -172,20 +172,20 @@ function scalarOf(type: string, line: ByteString): Reply {
   }
 }
 
-function countOf(type: string, line: string): number {
+function parseCount(type: string, line: string): number {
   if (!/^(-1|\d{1,15})$/.test(line))
     throw new ReplyFormatError(`invalid length in reply: ${JSON.stringify(type + line.slice(0, 80))}`);
   return Number(line);
 }
 
-function integerOf(line: string): number | bigint {
+function parseIntegerLine(line: string): number | bigint {
   if (!/^[+-]?\d+$/.test(line))
     throw new ReplyFormatError(`invalid integer in reply: ${JSON.stringify(line.slice(0, 80))}`);
   const value = Number(line);
   return Number.isSafeInteger(value) ? value : BigInt(line.replace('+', ''));
 }
 
-function doubleOf(line: string): number {
+function parseDoubleLine(line: string): number {
   if (/^[+-]?inf$/i.test(line))
     return line.startsWith('-') ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   if (/^-?nan$/i.test(line)) return Number.NaN;

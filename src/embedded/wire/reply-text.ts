@@ -16,7 +16,7 @@ export interface ReplyTextOptions {
 /**
  * Converts a reply to what a RESP2 client would receive, so that a script prints the same on an engine as on a server.
  */
-export function asReceived(reply: Reply): Reply {
+export function toResp2Reply(reply: Reply): Reply {
   const writer = new ReplyWriter();
   writer.write(reply, 2);
   const decoder = new ReplyDecoder();
@@ -26,40 +26,40 @@ export function asReceived(reply: Reply): Reply {
 
 /** Formats a reply, with a trailing newline. */
 export function formatReply(reply: Reply, { raw }: ReplyTextOptions): ByteString {
-  return bytes(raw ? `${rawText(reply)}\n` : pretty(reply, ''));
+  return bytes(raw ? `${formatRaw(reply)}\n` : formatPretty(reply, ''));
 }
 
-function rawText(reply: Reply): string {
-  const shown = displayed(reply);
-  return 'raw' in shown ? shown.raw : shown.map(rawText).join('\n');
+function formatRaw(reply: Reply): string {
+  const shown = toDisplayForm(reply);
+  return 'raw' in shown ? shown.raw : shown.map(formatRaw).join('\n');
 }
 
-function pretty(reply: Reply, indent: string): string {
-  const shown = displayed(reply);
-  return 'raw' in shown ? `${shown.pretty ?? shown.raw}\n` : prettyItems(shown, indent);
+function formatPretty(reply: Reply, indent: string): string {
+  const shown = toDisplayForm(reply);
+  return 'raw' in shown ? `${shown.pretty ?? shown.raw}\n` : formatPrettyItems(shown, indent);
 }
 
-function prettyItems(items: readonly Reply[], indent: string): string {
+function formatPrettyItems(items: readonly Reply[], indent: string): string {
   if (items.length === 0) return '(empty array)\n';
   const width = String(items.length).length;
   return items
     .map((item, i) => {
       const label = `${String(i + 1).padStart(width)}) `;
-      return `${i === 0 ? '' : indent}${label}${pretty(item, `${indent}${' '.repeat(label.length)}`)}`;
+      return `${i === 0 ? '' : indent}${label}${formatPretty(item, `${indent}${' '.repeat(label.length)}`)}`;
     })
     .join('');
 }
 
-/** The text of a reply without elements. `pretty` is only set if a terminal shows something else than a pipe. */
-interface Scalar {
+/** The text of a reply without elements. `formatPretty` is only set if a terminal shows something else than a pipe. */
+interface ScalarText {
   readonly raw: string;
   readonly pretty?: string;
 }
 
-const NIL: Scalar = { raw: '', pretty: '(nil)' };
+const NIL: ScalarText = { raw: '', pretty: '(nil)' };
 
 /** Returns a reply's elements, or its text if it isn't an aggregate. */
-function displayed(reply: Reply): Scalar | readonly Reply[] {
+function toDisplayForm(reply: Reply): ScalarText | readonly Reply[] {
   if (reply === null) return NIL;
   if (typeof reply === 'string') return { raw: reply, pretty: quoteArgument(reply) };
   if (typeof reply === 'boolean') return { raw: `${reply}`, pretty: `(${reply})` };
@@ -85,6 +85,6 @@ function displayed(reply: Reply): Scalar | readonly Reply[] {
     case 'sequence':
       return reply.replies;
     case 'attributed':
-      return displayed(reply.reply);
+      return toDisplayForm(reply.reply);
   }
 }

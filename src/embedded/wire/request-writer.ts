@@ -1,11 +1,11 @@
 /** RequestWriter: encodes commands into one buffer, for the append-only file and for replicas. */
 import type { ByteString } from '../../base/bytes.ts';
 
-const FIRST_CAPACITY = 4096;
+const INITIAL_CAPACITY = 4096;
 /** When a buffer larger than this is emptied, it is freed instead of being reused. */
 const RETAINED_CAPACITY = 1024 * 1024;
 /** The maximum size of an array or bulk string header, including the preceding CRLF. */
-const HEAD_BYTES = 16;
+const MAX_HEADER_BYTES = 16;
 /** Up to this length, a loop over the characters is faster than the native copy. */
 const SHORT_ARGUMENT_LENGTH = 24;
 
@@ -20,12 +20,12 @@ const ZERO = 48;
 export class RequestWriter {
   /** The number of bytes written so far, including the reserved prefix. */
   length: number;
-  readonly #reserved: number;
+  readonly #prefixBytes: number;
   #buffer = EMPTY_BUFFER;
 
   /** @param reserved the size of a prefix that the caller fills in later */
   constructor(reserved = 0) {
-    this.#reserved = reserved;
+    this.#prefixBytes = reserved;
     this.length = reserved;
   }
 
@@ -33,17 +33,17 @@ export class RequestWriter {
    * Encodes one command. This is a hot path for the AOF and replication, so short arguments are copied inline; a small
    * SET takes 0.1 µs.
    */
-  command(argv: readonly ByteString[]): void {
+  writeCommand(argv: readonly ByteString[]): void {
     const count = argv.length;
-    let wanted = HEAD_BYTES;
-    for (let i = 0; i < count; i++) wanted += HEAD_BYTES + (argv[i] as ByteString).length;
+    let wanted = MAX_HEADER_BYTES;
+    for (let i = 0; i < count; i++) wanted += MAX_HEADER_BYTES + (argv[i] as ByteString).length;
     this.#reserve(wanted);
     const buffer = this.#buffer;
-    let at = writeHead(buffer, this.length, STAR, count);
+    let at = writeHeader(buffer, this.length, STAR, count);
     for (let i = 0; i < count; i++) {
       const arg = argv[i] as ByteString;
       const { length } = arg;
-      at = writeHead(buffer, at, DOLLAR, length);
+      at = writeHeader(buffer, at, DOLLAR, length);
       if (length > SHORT_ARGUMENT_LENGTH) buffer.latin1Write(arg, at, length);
       else for (let j = 0; j < length; j++) buffer[at + j] = arg.charCodeAt(j);
       at += length;
@@ -54,7 +54,7 @@ export class RequestWriter {
   }
 
   /** Appends a string verbatim. */
-  text(text: string): void {
+  writeString(text: string): void {
     this.#reserve(text.length);
     this.length += this.#buffer.latin1Write(text, this.length);
   }
@@ -72,21 +72,21 @@ export class RequestWriter {
   }
 
   clear(): void {
-    this.length = this.#reserved;
+    this.length = this.#prefixBytes;
     if (this.#buffer.length > RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
   }
 
   #reserve(count: number): void {
     const wanted = this.length + count;
     if (wanted <= this.#buffer.length) return;
-    const grown = Buffer.allocUnsafe(Math.max(wanted, 2 * this.#buffer.length, FIRST_CAPACITY));
+    const grown = Buffer.allocUnsafe(Math.max(wanted, 2 * this.#buffer.length, INITIAL_CAPACITY));
     this.#buffer.copy(grown, 0, 0, this.length);
     this.#buffer = grown;
   }
 }
 
 /** Writes a type, a number and CRLF. Returns the position after them. */
-function writeHead(buffer: Buffer, start: number, type: number, count: number): number {
+function writeHeader(buffer: Buffer, start: number, type: number, count: number): number {
   let at = start;
   buffer[at++] = type;
   if (count < 10) buffer[at++] = ZERO + count;

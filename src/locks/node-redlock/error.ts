@@ -1,6 +1,6 @@
 /** The errors and statistics of the `redlock` package, built from the replies that tidelock's locks report. */
 import type { Cluster, Redis } from 'ioredis';
-import { recogniseCopies } from '../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
@@ -31,7 +31,7 @@ export type ExecutionResult = {
 /** A server's vote against an operation, because someone else holds a resource or the lock has expired. */
 export class ResourceLockedError extends Error {
   static {
-    recogniseCopies(ResourceLockedError, 'ResourceLockedError');
+    enableCrossCopyInstanceof(ResourceLockedError, 'ResourceLockedError');
   }
 
   constructor(message: string) {
@@ -43,7 +43,7 @@ export class ResourceLockedError extends Error {
 /** Thrown when a lock can't be acquired, extended or released. Its `cause`, if it has one, says why. */
 export class ExecutionError extends Error {
   static {
-    recogniseCopies(ExecutionError, 'ExecutionError');
+    enableCrossCopyInstanceof(ExecutionError, 'ExecutionError');
   }
   /** The votes in each attempt. It is empty for `retryCount: -1`. */
   readonly attempts: ReadonlyArray<Promise<ExecutionStats>>;
@@ -62,7 +62,7 @@ export class ExecutionError extends Error {
 /** The error of redlock 4. Its methods, `lock` and `unlock`, throw it instead of an {@link ExecutionError}. */
 export class LockError extends Error {
   static {
-    recogniseCopies(LockError, 'LockError');
+    enableCrossCopyInstanceof(LockError, 'LockError');
   }
   /** How many attempts were made. */
   attempts: number;
@@ -88,7 +88,7 @@ export class UnconfirmedRelease extends Error {
   }
 }
 
-export function noQuorum(attempts: readonly ExecutionStats[], cause?: unknown): ExecutionError {
+export function createNoQuorumError(attempts: readonly ExecutionStats[], cause?: unknown): ExecutionError {
   return new ExecutionError(
     'The operation was unable to achieve a quorum during its retry window.',
     attempts.map((stats) => Promise.resolve(stats)),
@@ -96,7 +96,7 @@ export function noQuorum(attempts: readonly ExecutionStats[], cause?: unknown): 
   );
 }
 
-export function alreadyExpired(cause?: unknown): ExecutionError {
+export function createAlreadyExpiredError(cause?: unknown): ExecutionError {
   return new ExecutionError(
     'Cannot extend an already-expired lock.',
     [],

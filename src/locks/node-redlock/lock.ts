@@ -86,8 +86,8 @@ export class Lock {
     }
     this.token = (grant as Grant).held.token;
     this[GRANT] = grant as Grant;
-    Object.defineProperty(this, 'attempts', ATTEMPTS);
-    Object.defineProperty(this, 'expiration', EXPIRATION);
+    Object.defineProperty(this, 'attempts', ATTEMPTS_DESCRIPTOR);
+    Object.defineProperty(this, 'expiration', EXPIRATION_DESCRIPTOR);
   }
 
   /** Releases the lock. @throws {@link ExecutionError} if it had already expired or been released. */
@@ -106,7 +106,7 @@ export class Lock {
   }
 }
 
-const ATTEMPTS: PropertyDescriptor = {
+const ATTEMPTS_DESCRIPTOR: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: Lock) {
@@ -117,7 +117,7 @@ const ATTEMPTS: PropertyDescriptor = {
 };
 
 /** The expiration moves back if the lock is lost, or if the wall clock is set back. */
-const EXPIRATION: PropertyDescriptor = {
+const EXPIRATION_DESCRIPTOR: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: Lock) {
@@ -190,7 +190,7 @@ export class Lock4 {
 
   /** Extends the lock. @throws {@link LockError} if you no longer hold it. */
   extend(ttl: number, callback?: Callback<Lock4>): Promise<Lock4> {
-    return extend4(this.redlock, this, ttl, callback);
+    return extendLock4(this.redlock, this, ttl, callback);
   }
 }
 
@@ -203,7 +203,7 @@ export function isLock4(lock: Lock | Lock4): lock is Lock4 {
 }
 
 /** Returns the lock that the properties of a lock of redlock 4 describe. They may have been copied or changed. */
-export function innerOf(redlock: LockOwner, { lock, resource, value, expiration }: Lock4): Lock {
+export function unwrapLock4(redlock: LockOwner, { lock, resource, value, expiration }: Lock4): Lock {
   const resources = [resource].flat();
   const isSame =
     lock instanceof Lock &&
@@ -213,9 +213,9 @@ export function innerOf(redlock: LockOwner, { lock, resource, value, expiration 
 }
 
 /** Extends a lock of redlock 4 in place. */
-export function extend4(redlock: LockOwner, old: Lock4, ttl: number, callback: unknown): Promise<Lock4> {
+export function extendLock4(redlock: LockOwner, old: Lock4, ttl: number, callback: unknown): Promise<Lock4> {
   const name = `resource "${old.resource}"`;
-  const extended = asLockError(redlock.extend(innerOf(redlock, old), Number(ttl)), (attempts) =>
+  const extended = asLockError(redlock.extend(unwrapLock4(redlock, old), Number(ttl)), (attempts) =>
     attempts === 0
       ? `Cannot extend lock on ${name} because the lock has already expired.`
       : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,

@@ -9,15 +9,15 @@ import { LockLost, LockUnavailable } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
 import { LinkedList } from '../redlock/instance/linked-list.ts';
-import type { Retrying } from '../redlock/kind/retrying.ts';
-import { MIN_TTL_MS, replyWaitOf } from '../redlock/quorum/option.ts';
+import type { RetryPolicy } from '../redlock/kind/retrying.ts';
+import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/quorum/option.ts';
 import { sleep } from '../redlock/wait/sleep.ts';
 import {
-  alreadyExpired,
+  createAlreadyExpiredError,
+  createNoQuorumError,
   ExecutionError,
   type ExecutionResult,
   type ExecutionStats,
-  noQuorum,
   type Reply,
   ResourceLockedError,
   statsOf,
@@ -31,7 +31,7 @@ import { delayOf, type FullSettings, meanDelayOf, retriesOf, type Settings } fro
 export class UnfinishedReleases extends LinkedList<Promise<unknown>> {}
 
 /** One call of `acquire`, `extend` or `release`. */
-export class Operation implements Retrying {
+export class Operation implements RetryPolicy {
   readonly #redlock: LockOwner;
   readonly #quorum: PlainQuorum;
   readonly #world: World;
@@ -39,14 +39,14 @@ export class Operation implements Retrying {
   /** The resources as the caller passed them. */
   readonly #resources: string[];
   /** The resources, sorted and without duplicates. */
-  readonly #names: readonly string[];
+  readonly #sortedResources: readonly string[];
   /**
    * The votes of the failed attempts. A caller that waits in the queue doesn't have to ask again after each delay, so
    * each delay that has begun counts as an attempt, with the latest votes.
    */
-  readonly #failed: ExecutionStats[] = [];
-  #latest: ExecutionStats | undefined;
-  #refusals = 0;
+  readonly #failedAttempts: ExecutionStats[] = [];
+  #latestStats: ExecutionStats | undefined;
+  #refusalCount = 0;
   #startMs = 0;
 
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
@@ -55,15 +55,16 @@ export class Operation implements Retrying {
     this.#world = quorum.locks.context.settings.world;
     this.#settings = settings;
     this.#resources = resources;
-    this.#names =
+    this.#sortedResources =
       resources.length === 1 ? [String(resources[0])] : [...new Set(resources.map(String))].sort();
   }
 
   async acquire(duration: number, given: Settings | undefined): Promise<Lock> {
     checkDuration(duration);
-    if (this.#names.length === 0) return this.#createRebuiltLock('', this.#world.nowMs(), duration, given);
-    if (this.#quorum.isCrossSlot(this.#names))
-      throw noQuorum(
+    if (this.#sortedResources.length === 0)
+      return this.#createRebuiltLock('', this.#world.nowMs(), duration, given);
+    if (this.#quorum.isCrossSlot(this.#sortedResources))
+      throw createNoQuorumError(
         [],
         new RangeError('the resources are in different hash slots: give them the same {hash tag}'),
       );
@@ -73,7 +74,7 @@ export class Operation implements Retrying {
     const firstWaitMs = retries * this.meanDelayMs;
     for (let waitMs = firstWaitMs; ; waitMs = 0) {
       try {
-        const { held } = await this.#quorum.acquire(this.#names, duration, waitMs, this);
+        const { held } = await this.#quorum.acquire(this.#sortedResources, duration, waitMs, this);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
         held.terms.turn.leave();
         const first = String(this.#resources[0]);
@@ -81,15 +82,15 @@ export class Operation implements Retrying {
           await this.#quorum.shardCheck.verify(first, held);
         const hasWaited = !held.terms.wasFree || waitMs < firstWaitMs;
         if (hasWaited) this.#countAttempts(Math.min(this.#countStartedDelays(), retries));
-        if (held.won.hasRefusal) this.#report(held.verdicts);
+        if (held.won.hasRefusal) this.#emitVoteErrors(held.verdicts);
         return this.#createLock(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
-        if (waitMs > 0 && (error.isContention || this.#refusals <= retries)) continue;
+        if (waitMs > 0 && (error.isContention || this.#refusalCount <= retries)) continue;
         this.#countAttempts(retries + 1);
         if (error.isContention && this.#quorum.clients.length > 1)
-          await this.#quorum.settle(this.#names, duration);
-        throw this.#noQuorum(error);
+          await this.#quorum.awaitPendingReleases(this.#sortedResources, duration);
+        throw this.#createNoQuorumError(error);
       }
     }
   }
@@ -103,42 +104,43 @@ export class Operation implements Retrying {
   }
 
   onRefusal(replies: readonly Reply[]): void {
-    this.#refusals++;
-    this.#latest = this.#report(replies);
+    this.#refusalCount++;
+    this.#latestStats = this.#emitVoteErrors(replies);
     this.#countAttempts(Math.min(this.#countStartedDelays(), retriesOf(this.#settings)));
   }
 
   #countStartedDelays(): number {
     const delays = Math.floor((this.#world.monotonicMs() - this.#startMs) / this.meanDelayMs);
-    return this.#latest === undefined ? delays : delays + 1;
+    return this.#latestStats === undefined ? delays : delays + 1;
   }
 
   #countAttempts(count: number): void {
-    if (this.#settings.retryCount === -1 || this.#failed.length >= count) return;
-    const stats = this.#latest ?? this.#votesWhileQueued();
-    while (this.#failed.length < count) this.#failed.push(stats);
+    if (this.#settings.retryCount === -1 || this.#failedAttempts.length >= count) return;
+    const stats = this.#latestStats ?? this.#votesWhileQueued();
+    while (this.#failedAttempts.length < count) this.#failedAttempts.push(stats);
   }
 
   /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
   #votesWhileQueued(): ExecutionStats {
     const { clients, locks } = this.#quorum;
     const replies = locks.instances.map((instance): Reply => ({ instance, kind: 'lost' }));
-    return statsOf(clients, replies, this.#names.length);
+    return statsOf(clients, replies, this.#sortedResources.length);
   }
 
   async extend(lock: Lock, duration: number): Promise<Lock> {
     checkDuration(duration);
-    const held = this.#heldOf(lock);
+    const held = this.#findHeldLock(lock);
     for (let attempt = 0; ; attempt++) {
-      if (lock.expiration < this.#world.nowMs()) throw alreadyExpired(held?.loss);
+      if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.loss);
       try {
         const replacement = await this.#extendOnce(lock, held, duration);
         lock.expiration = 0;
         return replacement;
       } catch (error) {
         if (!(error instanceof LockUnavailable || error instanceof LockLost)) throw error;
-        this.#fail(error.verdicts);
-        if (error instanceof LockLost || attempt >= retriesOf(this.#settings)) throw this.#noQuorum(error);
+        this.#recordFailedAttempt(error.verdicts);
+        if (error instanceof LockLost || attempt >= retriesOf(this.#settings))
+          throw this.#createNoQuorumError(error);
         await sleep(this.#world, this.delayMs());
       }
     }
@@ -147,7 +149,7 @@ export class Operation implements Retrying {
   /** @throws ExecutionError if the lock was lost, or with the cause `UnconfirmedRelease` if too few servers reply */
   async release(lock: Lock, pending: UnfinishedReleases): Promise<ExecutionResult> {
     const start = this.#world.nowMs();
-    const held = this.#heldOf(lock);
+    const held = this.#findHeldLock(lock);
     const isOwn = held !== undefined && !held.isReleased;
     const expiration = isOwn ? held.expiresAtMs : lock.expiration;
     lock.expiration = 0;
@@ -160,21 +162,21 @@ export class Operation implements Retrying {
       pending.remove(link);
     }
     const { wasHeld, verdicts } = released;
-    if (wasHeld) return { attempts: [Promise.resolve(this.#report(verdicts))], start };
-    this.#fail(verdicts);
+    if (wasHeld) return { attempts: [Promise.resolve(this.#emitVoteErrors(verdicts))], start };
+    this.#recordFailedAttempt(verdicts);
     const wasValid = start < expiration && (!isOwn || held.loss?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
-    if (!wasValid || gone >= readQuorumOf(this.#quorum.locks.quorum)) throw this.#noQuorum();
-    return this.#releaseAgain(lock, start);
+    if (!wasValid || gone >= readQuorumOf(this.#quorum.locks.quorum)) throw this.#createNoQuorumError();
+    return this.#retryRelease(lock, start);
   }
 
   /**
    * Retries the release of a lock that was valid. An earlier request may have arrived although its reply didn't, so a server
    * that no longer has the lock counts as having released it.
    */
-  async #releaseAgain(lock: Lock, start: number): Promise<ExecutionResult> {
+  async #retryRelease(lock: Lock, start: number): Promise<ExecutionResult> {
     const { settings, quorum } = this.#quorum.locks.context;
-    const endMs = start + replyWaitOf(settings);
+    const endMs = start + replyTimeoutMs(settings);
     for (let retries = retriesOf(this.#settings); retries > 0 && this.#world.nowMs() < endMs; retries--) {
       await sleep(this.#world, this.delayMs());
       const { verdicts } = await this.#releaseRebuilt(lock);
@@ -183,17 +185,19 @@ export class Operation implements Retrying {
       );
       if (replies.filter(({ kind }) => kind === 'released').length >= quorum.votes)
         return {
-          attempts: [...this.#failed, this.#report(replies)].map((stats) => Promise.resolve(stats)),
+          attempts: [...this.#failedAttempts, this.#emitVoteErrors(replies)].map((stats) =>
+            Promise.resolve(stats),
+          ),
           start,
         };
-      this.#fail(replies);
+      this.#recordFailedAttempt(replies);
     }
-    throw this.#noQuorum(new UnconfirmedRelease(this.#names));
+    throw this.#createNoQuorumError(new UnconfirmedRelease(this.#sortedResources));
   }
 
   async #releaseRebuilt({ value }: Lock): Promise<Release> {
-    if (this.#names.length === 0) return { wasHeld: true, verdicts: [] };
-    return this.#quorum.releaseRebuilt(this.#names, value);
+    if (this.#sortedResources.length === 0) return { wasHeld: true, verdicts: [] };
+    return this.#quorum.releaseRebuilt(this.#sortedResources, value);
   }
 
   async #extendOnce(lock: Lock, held: HeldLock | undefined, duration: number): Promise<Lock> {
@@ -202,14 +206,14 @@ export class Operation implements Retrying {
       return this.#createLock(held, lock.settings);
     }
     const replacement = this.#createRebuiltLock(lock.value, this.#world.nowMs(), duration, lock.settings);
-    if (this.#names.length === 0) return replacement;
+    if (this.#sortedResources.length === 0) return replacement;
     const { isWon, verdicts } = await this.#quorum.extendRebuilt(
-      this.#names,
+      this.#sortedResources,
       parseValue(lock.value).value,
       duration,
     );
     if (isWon) return replacement;
-    const [resources, { quorum }] = [this.#names, this.#quorum.locks];
+    const [resources, { quorum }] = [this.#sortedResources, this.#quorum.locks];
     if (verdicts.filter(({ kind }) => kind === 'lost').length >= readQuorumOf(quorum))
       throw new LockLost({ resources, reason: 'lost', atMs: this.#world.nowMs(), verdicts });
     throw new LockUnavailable({
@@ -223,17 +227,17 @@ export class Operation implements Retrying {
   }
 
   /** Finds the lock if this process has acquired it. One that was rebuilt with other resources is not the same. */
-  #heldOf(lock: Lock): HeldLock | undefined {
+  #findHeldLock(lock: Lock): HeldLock | undefined {
     const own = lock[GRANT]?.held;
     if (own !== undefined) return own;
     const held = this.#quorum.locks.findHeld(parseValue(lock.value).value);
-    return JSON.stringify(held?.resources) === JSON.stringify(this.#names) ? held : undefined;
+    return JSON.stringify(held?.resources) === JSON.stringify(this.#sortedResources) ? held : undefined;
   }
 
   #createLock(held: HeldLock, settings: Settings | undefined): Lock {
     const attemptsOf = () => {
-      const last = statsOf(this.#quorum.clients, held.verdicts, this.#names.length);
-      return [...this.#failed, last].map((stats) => Promise.resolve(stats));
+      const last = statsOf(this.#quorum.clients, held.verdicts, this.#sortedResources.length);
+      return [...this.#failedAttempts, last].map((stats) => Promise.resolve(stats));
     };
     const grant = { held, attemptsOf, expiration: Math.floor(held.expiresAtMs) };
     return new Lock(this.#redlock, this.#resources, `${held.value}|${held.token}`, [], 0, settings, grant);
@@ -244,14 +248,14 @@ export class Operation implements Retrying {
     return new Lock(this.#redlock, this.#resources, value, [], expiration, settings);
   }
 
-  #fail(replies: readonly Reply[]): void {
-    const stats = this.#report(replies);
-    if (this.#settings.retryCount !== -1) this.#failed.push(stats);
+  #recordFailedAttempt(replies: readonly Reply[]): void {
+    const stats = this.#emitVoteErrors(replies);
+    if (this.#settings.retryCount !== -1) this.#failedAttempts.push(stats);
   }
 
   /** Emits an event for each vote against. */
-  #report(replies: readonly Reply[]): ExecutionStats {
-    const stats = statsOf(this.#quorum.clients, replies, this.#names.length);
+  #emitVoteErrors(replies: readonly Reply[]): ExecutionStats {
+    const stats = statsOf(this.#quorum.clients, replies, this.#sortedResources.length);
     if (stats.votesAgainst.size === 0) return stats;
     for (const error of stats.votesAgainst.values()) {
       if (this.#redlock.listenerCount('error') > 0) this.#redlock.emit('error', error);
@@ -260,8 +264,8 @@ export class Operation implements Retrying {
     return stats;
   }
 
-  #noQuorum(cause?: Error): ExecutionError {
-    return noQuorum(this.#failed, cause);
+  #createNoQuorumError(cause?: Error): ExecutionError {
+    return createNoQuorumError(this.#failedAttempts, cause);
   }
 }
 

@@ -10,10 +10,14 @@ import { type Claim, releaseRequest, touchRequest } from '../redlock/core/reques
 import { worldOfClients } from '../redlock/followed-clock.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
-import type { Retrying } from '../redlock/kind/retrying.ts';
+import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
 import { askAll } from '../redlock/quorum/ask-all.ts';
-import { type RedlockOptions, type Terms, termsOf } from '../redlock/quorum/option.ts';
+import {
+  type RedlockOptions,
+  type ResolvedLockOptions,
+  resolveLockOptions,
+} from '../redlock/quorum/option.ts';
 import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
 import { RoundRunner } from '../redlock/quorum/round-runner.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
@@ -26,9 +30,9 @@ const PREFIX = 'tidelock:';
 const MAX_CLOCK_RATE_BOUND = 0.25;
 
 /** Overrides with which the lock-safety lab matches the grace period to its short TTLs. */
-export interface Tuning {
+export interface LabOverrides {
   readonly options?: RedlockOptions;
-  readonly without?: Partial<Safeguards>;
+  readonly safeguardOverrides?: Partial<Safeguards>;
 }
 
 export class PlainQuorum {
@@ -37,10 +41,14 @@ export class PlainQuorum {
   readonly shardCheck: ShardCheck;
   readonly #keyPrefix: string;
   /** The terms of the last call, which most calls can use again. */
-  #terms: Terms;
+  #lastOptions: ResolvedLockOptions;
   #slots: SlotRecords | undefined;
 
-  constructor(clients: readonly Client[], settings: FullSettings, { options, without }: Tuning) {
+  constructor(
+    clients: readonly Client[],
+    settings: FullSettings,
+    { options, safeguardOverrides }: LabOverrides,
+  ) {
     const { driftFactor, db, restart, quarantineNewServers } = settings;
     const world = worldOfClients(clients);
     const instances = toInstances(clients.map(lockClientOf));
@@ -60,11 +68,15 @@ export class PlainQuorum {
         ...(world !== undefined && { world }),
         ...options,
       },
-      { failsFast: false, keyPrefix: this.#keyPrefix, ...without },
+      { failsFast: false, keyPrefix: this.#keyPrefix, ...safeguardOverrides },
       { names: 'plain', database: db },
     );
     this.shardCheck = new ShardCheck(this.locks.context);
-    this.#terms = { ...termsOf(this.locks.context.settings, {}), isPatient: true, waitsOutGrace: false };
+    this.#lastOptions = {
+      ...resolveLockOptions(this.locks.context.settings, {}),
+      isPatient: true,
+      waitsOutGrace: false,
+    };
   }
 
   /**
@@ -73,28 +85,28 @@ export class PlainQuorum {
    * @param waitMs how long to wait for a release. A grace period doesn't extend it, because the call can't be cancelled
    * @throws LockUnavailable
    */
-  acquire(resources: readonly string[], ttlMs: number, waitMs: number, retrying: Retrying): Promise<Lock> {
+  acquire(resources: readonly string[], ttlMs: number, waitMs: number, retrying: RetryPolicy): Promise<Lock> {
     const keys = resources.map((resource) => this.#keysOf(resource));
-    if (this.#terms.ttlMs !== ttlMs || this.#terms.waitMs !== waitMs)
-      this.#terms = { ...this.#terms, ttlMs, waitMs };
-    return this.locks.request({ resources, keys, terms: this.#terms, retrying });
+    if (this.#lastOptions.ttlMs !== ttlMs || this.#lastOptions.waitMs !== waitMs)
+      this.#lastOptions = { ...this.#lastOptions, ttlMs, waitMs };
+    return this.locks.request({ resources, keys, terms: this.#lastOptions, retrying });
   }
 
   /**
    * Resolves once the grants of a failed attempt are being released, so that the caller can quit its clients. A server
    * replies in order, so its reply to the attempt has been handled when it answers this request, which changes nothing.
    */
-  async settle(resources: readonly string[], ttlMs: number): Promise<void> {
+  async awaitPendingReleases(resources: readonly string[], ttlMs: number): Promise<void> {
     const { context } = this.locks;
     const request = touchRequest(this.#claimOf(resources, context.settings.world.randomName(16)), 0);
-    await askAll(context, { request, ttlMs, read: () => true, isEnough: () => false });
+    await askAll(context, { request, ttlMs, parse: () => true, isEnough: () => false });
     await context.endOfTurn.over();
   }
 
   /** Whether a cluster would reject a script with all these keys. */
   isCrossSlot(resources: readonly string[]): boolean {
     if (resources.length < 2 || !this.locks.context.hasCluster) return false;
-    return new Set(resources.map((resource) => this.#slotsOf().slotOf(resource))).size > 1;
+    return new Set(resources.map((resource) => this.#slotRecords().slotOf(resource))).size > 1;
   }
 
   /** Extends a lock that this process hasn't acquired, and that it therefore never reclaims. */
@@ -116,7 +128,7 @@ export class PlainQuorum {
     return releaseClaim(context, {
       request,
       ttlMs,
-      asked: context.everyone,
+      askedInstances: context.everyone,
       nowMs: world.monotonicMs(),
       isValid: true,
     });
@@ -131,7 +143,7 @@ export class PlainQuorum {
     let keys = keysOf(PREFIX, key);
     if (key === '' || key.includes('{') || key.includes('}')) {
       // A name with stray braces can't be its own hash tag, so use a number from the same slot.
-      const slots = this.#slotsOf();
+      const slots = this.#slotRecords();
       const slot = slots.slotOf(resource);
       if (slots.slotOf(keys.counter) !== slot)
         keys = keysOf(`${PREFIX}slot:`, `{${slots.tagOf(slot)}}${key}`);
@@ -140,7 +152,7 @@ export class PlainQuorum {
     return { resource, lock: resource, counter, queue, tombstone, channel: queue };
   }
 
-  #slotsOf(): SlotRecords {
+  #slotRecords(): SlotRecords {
     this.#slots ??= new SlotRecords(PREFIX, this.#keyPrefix);
     return this.#slots;
   }
@@ -163,10 +175,10 @@ const quorumCache: QuorumCacheNode = { next: new WeakMap(), quorums: [] };
 export function sharedQuorum(
   clients: Iterable<Client>,
   settings: FullSettings,
-  tuning?: Tuning,
+  tuning?: LabOverrides,
 ): PlainQuorum {
   let node = quorumCache;
-  for (const client of clients) node = node.next.get(client) ?? addLevel(node, client);
+  for (const client of clients) node = node.next.get(client) ?? addCacheNode(node, client);
   const { driftFactor, db, restart, quarantineNewServers } = settings;
   for (let i = 0; i < node.quorums.length; i++) {
     const entry = node.quorums[i] as QuorumCacheNode['quorums'][number];
@@ -178,7 +190,7 @@ export function sharedQuorum(
   return quorum;
 }
 
-function addLevel(node: QuorumCacheNode, client: Client): QuorumCacheNode {
+function addCacheNode(node: QuorumCacheNode, client: Client): QuorumCacheNode {
   if (Object(client) !== client) throw new TypeError(`Redlock needs Redis clients, got ${String(client)}`);
   const next: QuorumCacheNode = { next: new WeakMap(), quorums: [] };
   node.next.set(client, next);

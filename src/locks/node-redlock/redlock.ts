@@ -22,7 +22,7 @@ const SCRIPT_NAMES = ['acquireScript', 'extendScript', 'releaseScript', 'lockScr
 /** `using` requires this much time between acquiring a lock and its first extension. */
 const MIN_TIME_BEFORE_EXTENSION_MS = 100;
 /** The key of the unfinished releases. A private member would keep a fake from having the type of the class. */
-const RELEASES = Symbol('releases');
+const UNFINISHED_RELEASES_KEY = Symbol('releases');
 
 /**
  * Distributed locks with the API of the `redlock` package. Processes that use that package and processes that use this
@@ -45,7 +45,7 @@ export class Redlock extends EventEmitter {
   /** The settings, with all defaults filled in. */
   readonly settings: FullSettings;
   /** @internal */
-  readonly [RELEASES] = new UnfinishedReleases();
+  readonly [UNFINISHED_RELEASES_KEY] = new UnfinishedReleases();
 
   /**
    * @param clients One client for each independent Redis server or cluster.
@@ -89,7 +89,7 @@ export class Redlock extends EventEmitter {
     // This is how redlock 4 is called.
     if (typeof resources === 'string' || typeof settings === 'function')
       return this.lock(resources, duration, settings as undefined) as Promise<never>;
-    return start(this, resources, settings, (operation) => operation.acquire(duration, settings));
+    return startOperation(this, resources, settings, (operation) => operation.acquire(duration, settings));
   }
 
   /** Extends a lock of redlock 4, and returns the same lock. */
@@ -101,8 +101,8 @@ export class Redlock extends EventEmitter {
    */
   extend(existing: locks.Lock, duration: number, settings?: Settings): Promise<locks.Lock>;
   extend(existing: locks.Lock | locks.Lock4, duration: number, settings?: Settings): Promise<unknown> {
-    if (locks.isLock4(existing)) return locks.extend4(this, existing, duration, settings);
-    return start(this, existing.resources, settings ?? existing.settings, (operation) =>
+    if (locks.isLock4(existing)) return locks.extendLock4(this, existing, duration, settings);
+    return startOperation(this, existing.resources, settings ?? existing.settings, (operation) =>
       operation.extend(existing, duration),
     );
   }
@@ -114,8 +114,8 @@ export class Redlock extends EventEmitter {
    */
   release(lock: locks.Lock | locks.Lock4, settings?: Settings): Promise<errors.ExecutionResult> {
     if (locks.isLock4(lock)) return this.unlock(lock, settings as undefined) as Promise<never>;
-    return start(this, lock.resources, settings ?? lock.settings, (operation) =>
-      operation.release(lock, this[RELEASES]),
+    return startOperation(this, lock.resources, settings ?? lock.settings, (operation) =>
+      operation.release(lock, this[UNFINISHED_RELEASES_KEY]),
     );
   }
 
@@ -179,7 +179,8 @@ export class Redlock extends EventEmitter {
   quit(callback?: locks.Callback<void>): Promise<void> {
     const quitAll = async (): Promise<unknown> => {
       // Requests are batched, so QUIT could overtake a release that the caller hasn't awaited.
-      if (this[RELEASES].size > 0) await Promise.allSettled(this[RELEASES].toArray());
+      if (this[UNFINISHED_RELEASES_KEY].size > 0)
+        await Promise.allSettled(this[UNFINISHED_RELEASES_KEY].toArray());
       // redlock 4 resolves to the replies, although the types of all versions say `void`.
       return Promise.all([...this.clients].map((client) => client.quit?.()));
     };
@@ -203,7 +204,9 @@ export class Redlock extends EventEmitter {
     callback?: locks.Callback<locks.Lock4>,
   ): Promise<locks.Lock4> {
     const acquired = locks.asLockError(
-      start(this, [resource].flat(), options, (operation) => operation.acquire(Number(ttl), options)),
+      startOperation(this, [resource].flat(), options, (operation) =>
+        operation.acquire(Number(ttl), options),
+      ),
       (attempts) => `Exceeded ${Math.max(attempts - 1, 0)} attempts to lock the resource "${resource}".`,
     );
     const wrap = (lock: locks.Lock) => {
@@ -222,7 +225,7 @@ export class Redlock extends EventEmitter {
 
   /** Releases a lock as redlock 4 does. @throws {@link LockError} if it had already expired or been released. */
   unlock(lock: locks.Lock | locks.Lock4, callback?: locks.Callback<void>): Promise<void> {
-    const current = locks.isLock4(lock) ? locks.innerOf(this, lock) : lock;
+    const current = locks.isLock4(lock) ? locks.unwrapLock4(this, lock) : lock;
     const released = locks.asLockError(
       this.release(current),
       () => `Unable to fully release the lock on resource "${current.resources}".`,
@@ -238,7 +241,7 @@ export class Redlock extends EventEmitter {
  * Starts an operation, and turns a synchronous error into a rejection. The clients are only looked at now, because
  * tests often construct a `Redlock` with stubs that they never use.
  */
-function start<T>(
+function startOperation<T>(
   redlock: Redlock,
   resources: readonly string[],
   given: Settings | undefined,

@@ -1,8 +1,8 @@
 /** Extends the lock of a `using` call, and aborts the call's signal no later than the lock's deadline. */
 import type { Timer, World } from '../../base/world.ts';
 import { toError } from '../redlock/core/call.ts';
-import { newSignal } from '../redlock/hold/lock-loss.ts';
-import { alreadyExpired } from './error.ts';
+import { createLossController } from '../redlock/hold/lock-loss.ts';
+import { createAlreadyExpiredError } from './error.ts';
 import { GRANT, type Lock } from './lock.ts';
 
 /** The signal of `using`. It aborts if the lock is lost, and `error` then says why. */
@@ -35,9 +35,9 @@ export class Renewal {
     this.#duration = duration;
     this.#thresholdMs = thresholdMs;
     // Reading `isHeld` checks the deadline, which ends the lock if it has passed.
-    this.#controller = newSignal(undefined, () => held?.isHeld);
-    this.#removeEndListener = held?.onEnd(() => this.#abort(alreadyExpired(held.loss)));
-    if (held?.isHeld === false) this.#abort(alreadyExpired(held.loss));
+    this.#controller = createLossController(undefined, () => held?.isHeld);
+    this.#removeEndListener = held?.onEnd(() => this.#abort(createAlreadyExpiredError(held.loss)));
+    if (held?.isHeld === false) this.#abort(createAlreadyExpiredError(held.loss));
     else this.#schedule();
   }
 
@@ -53,7 +53,7 @@ export class Renewal {
 
   #schedule(): void {
     if (this.#isStopped) return;
-    const delayMs = Math.max(this.#leftMs() - this.#thresholdMs, MIN_DELAY_MS);
+    const delayMs = Math.max(this.#remainingMs() - this.#thresholdMs, MIN_DELAY_MS);
     this.#timer = this.#world.setTimer(() => void this.#extend(), delayMs, { keepsAlive: true });
   }
 
@@ -63,7 +63,7 @@ export class Renewal {
       this.#context.lock = await this.#context.lock.extend(this.#duration);
       this.#context.extensions++;
     } catch (error) {
-      if (this.#leftMs() <= 0) this.#abort(toError(error));
+      if (this.#remainingMs() <= 0) this.#abort(toError(error));
     }
     this.#schedule();
   }
@@ -75,7 +75,7 @@ export class Renewal {
     this.#controller.abort(error);
   }
 
-  #leftMs(): number {
+  #remainingMs(): number {
     return this.#context.lock.expiration - this.#world.nowMs();
   }
 }

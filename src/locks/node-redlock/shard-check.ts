@@ -14,18 +14,18 @@ import { RoundRunner } from '../redlock/quorum/round-runner.ts';
 import { ExecutionError } from './error.ts';
 
 /** Up to this many names are verified one by one, so that a short-lived process sends few commands. */
-const MAX_NAMES = 8;
+const MAX_VERIFIED_NAMES = 8;
 /** With two equal shards, all of them lead to the record's shard once in four billion times. */
-const RANDOM_KEYS = 32;
+const PROBE_KEY_COUNT = 32;
 const SHARDED_PROXY_MESSAGE =
   "This Redis is a proxy in front of several shards, where tidelock/node-redlock and the redlock package wouldn't see " +
   "each other's locks. If no process uses that package, set allowShardingProxy: true.";
 
 export class ShardCheck {
   readonly #context: QuorumContext;
-  readonly #names = new Set<string>();
+  readonly #verifiedNames = new Set<string>();
   /** Only one caller at a time tries the random keys. */
-  #isTryingKeys = false;
+  #isProbing = false;
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -33,7 +33,7 @@ export class ShardCheck {
 
   /** A server with hash slots only runs a script if all its keys are on one node. */
   isNeeded(name: string): boolean {
-    if (this.#names.size > MAX_NAMES || this.#names.has(name)) return false;
+    if (this.#verifiedNames.size > MAX_VERIFIED_NAMES || this.#verifiedNames.has(name)) return false;
     return !this.#context.batchers.every(({ hasSlots }) => hasSlots);
   }
 
@@ -44,10 +44,10 @@ export class ShardCheck {
   async verify(name: string, held: HeldLock): Promise<void> {
     const { settings, quorum } = this.#context;
     const { claim, resources } = held;
-    const isLast = this.#names.size === MAX_NAMES && !this.#isTryingKeys;
-    if (isLast) this.#isTryingKeys = true;
+    const isLast = this.#verifiedNames.size === MAX_VERIFIED_NAMES && !this.#isProbing;
+    if (isLast) this.#isProbing = true;
     const random = Array.from(
-      { length: isLast ? RANDOM_KEYS : 0 },
+      { length: isLast ? PROBE_KEY_COUNT : 0 },
       () => settings.prefix + settings.world.randomName(8),
     );
     // A lock is never shortened, so extending it to 1 ms only reads it.
@@ -56,9 +56,10 @@ export class ShardCheck {
     const rounds = await Promise.all(
       requests.map((request) => RoundRunner.confirm(this.#context, claim, request, ttlMs)),
     );
-    if (isLast) this.#isTryingKeys = false;
+    if (isLast) this.#isProbing = false;
     const verdicts = rounds.find(({ isWon }) => !isWon)?.verdicts;
-    if (verdicts === undefined && (isLast || this.#names.size < MAX_NAMES)) this.#names.add(name);
+    if (verdicts === undefined && (isLast || this.#verifiedNames.size < MAX_VERIFIED_NAMES))
+      this.#verifiedNames.add(name);
     // A lock that has expired meanwhile lets its caller believe nothing.
     if (verdicts === undefined || !held.isHeld) return;
     const grants = held.won.verdicts;

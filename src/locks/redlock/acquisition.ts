@@ -11,7 +11,7 @@ import { adviceOf, graceLeftMs } from './failure/advice.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './failure/error.ts';
 import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
-import { replyWaitOf, type Terms } from './quorum/option.ts';
+import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
 import type { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
 import { type LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
@@ -46,9 +46,9 @@ export interface SharedServices extends WaiterServices {
   graceEndsAtMs: number;
 }
 
-export interface AcquisitionTerms {
+export interface AcquisitionParams {
   readonly resources: readonly string[];
-  readonly terms: Terms;
+  readonly terms: ResolvedLockOptions;
   readonly lockKind: LockKind;
   /** See `LockRequest.isCampaign`. */
   readonly isCampaign: boolean;
@@ -56,7 +56,7 @@ export interface AcquisitionTerms {
    * Set if the fast path in QuorumLocks has already put the caller in the LocalQueue and run a first round, which was
    * lost.
    */
-  readonly begun: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
+  readonly fastPathAttempt: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
 }
 
 /** A lock that has been granted. */
@@ -72,22 +72,22 @@ export interface Acquired {
 export class Acquisition {
   attempts = 0;
   readonly #services: SharedServices;
-  readonly #given: AcquisitionTerms;
-  readonly #terms: Terms;
+  readonly #params: AcquisitionParams;
+  readonly #options: ResolvedLockOptions;
   readonly #startMs: number;
   readonly #cancellation: Cancellation;
   readonly #waiter: Waiter;
   #reason: UnavailableReason = 'queued';
-  #last: RoundRunner | undefined;
+  #lastRound: RoundRunner | undefined;
   /** How many rounds in a row ended with split votes. */
-  #splits = 0;
+  #splitVoteCount = 0;
 
-  constructor(services: SharedServices, given: AcquisitionTerms) {
-    const { terms, lockKind, begun } = given;
+  constructor(services: SharedServices, given: AcquisitionParams) {
+    const { terms, lockKind, fastPathAttempt } = given;
     this.#services = services;
-    this.#given = given;
-    this.#terms = terms;
-    this.#startMs = begun?.lost.lease.since.monotonicMs ?? this.#nowMs();
+    this.#params = given;
+    this.#options = terms;
+    this.#startMs = fastPathAttempt?.lost.lease.since.monotonicMs ?? this.#nowMs();
     this.#cancellation = services.context.cancellations.of(terms.signal);
     this.#waiter = new Waiter(services, {
       ttlMs: terms.ttlMs,
@@ -102,21 +102,23 @@ export class Acquisition {
    * @throws LockUnavailable if `waitMs` runs out, or the signal's reason if it aborts
    */
   async run(): Promise<Acquired> {
-    const { lockKind, begun } = this.#given;
+    const { lockKind, fastPathAttempt } = this.#params;
     let turn =
-      begun?.turn ??
-      (this.#terms.waitMs === 0 ? NO_TURN : this.#services.localQueue.enterNow(lockKind.queues));
+      fastPathAttempt?.turn ??
+      (this.#options.waitMs === 0
+        ? NO_TURN
+        : this.#services.localQueue.tryTakeTurn(lockKind.localQueueNames));
     let won: RoundRunner | undefined;
     try {
       turn ??= await this.#awaitTurn();
-      won = await this.#retryUntilWon(begun?.lost);
+      won = await this.#retryUntilWon(fastPathAttempt?.lost);
       return { won, turn, attempts: this.attempts, waitedMs: this.#nowMs() - this.#startMs, wasFree: false };
     } catch (error) {
       this.#reportRefusal(error);
       throw error;
     } finally {
       this.#waiter.close(won !== undefined);
-      if (turn !== undefined) lockKind.over(won !== undefined);
+      if (turn !== undefined) lockKind.onFinished(won !== undefined);
       if (won === undefined || !lockKind.keepsTurn) turn?.leave();
     }
   }
@@ -125,13 +127,13 @@ export class Acquisition {
     const { localQueue, context } = this.#services;
     let giveUp = () => {};
     let turn: Turn | undefined;
-    const entered = localQueue.enter(
-      this.#given.lockKind.queues,
+    const entered = localQueue.waitForTurn(
+      this.#params.lockKind.localQueueNames,
       new Promise((resolve) => (giveUp = resolve)),
     );
     const waker = wakerOf(entered.then((mine) => (turn = mine)));
-    while (turn === undefined && this.#leftMs() > 0 && !this.#cancellation.isCancelled)
-      await sleep(context.settings.world, this.#leftMs(), this.#cancellation, waker);
+    while (turn === undefined && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled)
+      await sleep(context.settings.world, this.#remainingWaitMs(), this.#cancellation, waker);
     giveUp();
     turn ??= await entered;
     if (this.#cancellation.isCancelled) turn?.leave();
@@ -146,25 +148,27 @@ export class Acquisition {
    */
   async #retryUntilWon(lost: RoundRunner | undefined): Promise<RoundRunner> {
     const { releaseFeed } = this.#services;
-    if (lost === undefined && this.#terms.waitMs > 0 && releaseFeed.isActive) {
-      this.#waiter.resume();
+    if (lost === undefined && this.#options.waitMs > 0 && releaseFeed.isActive) {
+      this.#waiter.reuseSubscription();
       // If this process has just released the lock, give waiters in other processes a head start. Readers don't compete
       // with each other, and fair locks have their own queue, so neither needs to.
-      const { isFair, isShared } = this.#terms;
-      const yieldMs = isFair || isShared ? 0 : releaseFeed.yieldMs(this.#given.lockKind.channels);
-      if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#leftMs()), false);
+      const { isFair, isShared } = this.#options;
+      const yieldMs = isFair || isShared ? 0 : releaseFeed.yieldMs(this.#params.lockKind.channels);
+      if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#remainingWaitMs()), false);
     }
     for (let first = lost; ; first = undefined) {
       const won = await this.#attempt(first);
       if (won !== undefined) return won;
       // Contenders can split the votes so that nobody wins. Giving up then would report a free lock as taken.
       const mustRepeat =
-        this.#terms.waitMs === 0 && this.#splits > 0 && this.#splits <= MAX_SPLIT_VOTE_RETRIES;
+        this.#options.waitMs === 0 &&
+        this.#splitVoteCount > 0 &&
+        this.#splitVoteCount <= MAX_SPLIT_VOTE_RETRIES;
       if (mustRepeat) await this.#sleep(this.#backoffMs(), false);
-      else if (this.#leftMs() > 0) await this.#awaitRelease();
-      const handedOver = this.#waiter.place?.takeLock();
+      else if (this.#remainingWaitMs() > 0) await this.#awaitRelease();
+      const handedOver = this.#waiter.queueEntry?.takeHandedOverLock();
       if (handedOver !== undefined) return this.#onRoundDecided(handedOver);
-      if (!mustRepeat && this.#leftMs() <= 0) throw this.#createUnavailableError();
+      if (!mustRepeat && this.#remainingWaitMs() <= 0) throw this.#createUnavailableError();
     }
   }
 
@@ -173,18 +177,18 @@ export class Acquisition {
    * rejoin the quorum, or if a semaphore has other permits to try.
    */
   async #attempt(lost: RoundRunner | undefined): Promise<RoundRunner | undefined> {
-    const { lockKind } = this.#given;
-    if (lost === undefined && lockKind.mayAsk !== undefined && !(await this.#isFirstInLine()))
+    const { lockKind } = this.#params;
+    if (lost === undefined && lockKind.mayRequest !== undefined && !(await this.#isFirstInLine()))
       return undefined;
     for (let [runner, recoveries] = [lost, 0]; ; runner = undefined) {
-      runner = this.#onRoundDecided(runner ?? (await this.#round()));
+      runner = this.#onRoundDecided(runner ?? (await this.#runRound()));
       if (runner.isWon) return runner;
       this.#recordRefusal(runner);
       this.#cancellation.throwIfCancelled();
       // A process's first call may be too slow just because it connects and loads the scripts, so retry it.
-      const wasCold = runner.round.isLate && this.attempts === 1 && this.#terms.waitMs === 0;
+      const wasCold = runner.round.isLate && this.attempts === 1 && this.#options.waitMs === 0;
       const isChanged = wasCold
-        ? await this.#awaitUndo(runner)
+        ? await this.#awaitGrantsReleased(runner)
         : await this.#services.recovery.recover(runner.verdicts, this.#firstKey());
       this.#cancellation.throwIfCancelled();
       if (isChanged && recoveries++ < MAX_RECOVERIES) continue;
@@ -199,26 +203,28 @@ export class Acquisition {
    * Waits until a lost round's grants have been released, and returns whether that happened in time. Otherwise the next
    * round could overtake a release that gets NOSCRIPT, and mistake the caller's own grant for another client's.
    */
-  async #awaitUndo({ pendingReleases }: RoundRunner): Promise<boolean> {
+  async #awaitGrantsReleased({ pendingReleases }: RoundRunner): Promise<boolean> {
     const { settings } = this.#services.context;
-    const waitMs = pendingReleases.isAnswered ? 0 : Math.min(replyWaitOf(settings, 0), this.#terms.ttlMs);
+    const waitMs = pendingReleases.isAnswered
+      ? 0
+      : Math.min(replyTimeoutMs(settings, 0), this.#options.ttlMs);
     await sleep(settings.world, waitMs, this.#cancellation, pendingReleases);
     return pendingReleases.isAnswered;
   }
 
   /** Runs one round, and resolves when it is won or lost. */
-  async #round(): Promise<RoundRunner> {
+  async #runRound(): Promise<RoundRunner> {
     const { context, nextValue } = this.#services;
-    const { ttlMs, minValidityMs, label, isPatient } = this.#terms;
-    const { lockKind, resources } = this.#given;
+    const { ttlMs, minValidityMs, label, isPatient } = this.#options;
+    const { lockKind, resources } = this.#params;
     this.#cancellation.throwIfCancelled();
     this.#waiter.rearm();
-    const ask = lockKind.ask(nextValue(label));
-    const patienceMs = replyWaitOf(context.settings, isPatient ? undefined : this.#leftMs());
+    const ask = lockKind.buildRequest(nextValue(label));
+    const patienceMs = replyTimeoutMs(context.settings, isPatient ? undefined : this.#remainingWaitMs());
     const { claim, request, undo } = ask;
-    const { place } = this.#waiter;
+    const { queueEntry } = this.#waiter;
     const asked =
-      ask.asked ?? (place === undefined ? context.firstAsked.of(claim.resources[0]?.lock ?? '') : []);
+      ask.asked ?? (queueEntry === undefined ? context.firstAsked.of(claim.resources[0]?.lock ?? '') : []);
     const cancellation = this.#cancellation;
     const terms = {
       claim,
@@ -231,22 +237,22 @@ export class Acquisition {
       patienceMs,
       undo,
     };
-    const runner = place?.round(terms) ?? new RoundRunner(context, terms);
+    const runner = queueEntry?.round(terms) ?? new RoundRunner(context, terms);
     const describe = () => ({ outcome: runner.round.phase, attempt: this.attempts + 1, token: runner.token });
     await context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
     return runner;
   }
 
   #onRoundDecided(runner: RoundRunner): RoundRunner {
-    this.#last = runner;
-    runner.report(this.#given.resources, ++this.attempts);
+    this.#lastRound = runner;
+    runner.report(this.#params.resources, ++this.attempts);
     return runner;
   }
 
   #recordRefusal({ round, verdicts }: RoundRunner): void {
     const has = (kind: Verdict['kind']) => verdicts.some((verdict) => verdict.kind === kind);
     this.#reason = round.isLate && !has('held') ? 'too-late' : 'refused';
-    this.#splits = has('granted') && (has('held') || has('lost')) ? this.#splits + 1 : 0;
+    this.#splitVoteCount = has('granted') && (has('held') || has('lost')) ? this.#splitVoteCount + 1 : 0;
     const graceMs = graceLeftMs(verdicts, this.#services.context.quorum);
     if (graceMs > 0 && graceMs <= MAX_GRACE_MS) this.#services.graceEndsAtMs = this.#nowMs() + graceMs;
   }
@@ -256,31 +262,38 @@ export class Acquisition {
     // Reset the wake-up flag first, so that a release published while the queue position is being read still wakes the
     // caller.
     this.#waiter.rearm();
-    const isFirst = (await this.#given.lockKind.mayAsk?.()) !== false;
+    const isFirst = (await this.#params.lockKind.mayRequest?.()) !== false;
     this.#cancellation.throwIfCancelled();
-    if (!isFirst) [this.#reason, this.#splits] = ['behind', 0];
+    if (!isFirst) [this.#reason, this.#splitVoteCount] = ['behind', 0];
     return isFirst;
   }
 
   /** Waits for an event that may change the result of the next round. */
   async #awaitRelease(): Promise<void> {
     const { settings, quorum } = this.#services.context;
-    const { longestWaitMs } = this.#given.lockKind;
+    const { maxRetryDelayMs } = this.#params.lockKind;
     // A caller that isn't first in a fair lock's queue didn't ask for the lock this time, so the instances' answers
     // from its last round are out of date.
-    const verdicts = this.#reason === 'behind' ? [] : (this.#last?.verdicts ?? []);
+    const verdicts = this.#reason === 'behind' ? [] : (this.#lastRound?.verdicts ?? []);
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     const isTaken = this.#reason === 'behind' || verdicts.some(({ kind }) => kind === 'held');
     const isSplit = verdicts.some(({ kind }) => kind === 'granted');
     if (isTaken && !isSplit && (await this.#waiter.listen(verdicts))) return;
     const graceMs = graceLeftMs(verdicts, quorum);
     const knownMs =
-      isTaken && !isSplit && this.#waiter.hearsReleases ? heldMs : graceMs > 0 ? [graceMs] : undefined;
+      isTaken && !isSplit && this.#waiter.isSubscribedToReleases
+        ? heldMs
+        : graceMs > 0
+          ? [graceMs]
+          : undefined;
     const delayMs =
       knownMs === undefined
         ? this.#backoffMs()
-        : Math.min(...knownMs, longestWaitMs) + settings.world.random() * JITTER_MS;
-    await this.#sleep(Math.min(delayMs, this.#leftMs()), !isSplit || this.#waiter.place !== undefined);
+        : Math.min(...knownMs, maxRetryDelayMs) + settings.world.random() * JITTER_MS;
+    await this.#sleep(
+      Math.min(delayMs, this.#remainingWaitMs()),
+      !isSplit || this.#waiter.queueEntry !== undefined,
+    );
   }
 
   /**
@@ -289,8 +302,10 @@ export class Acquisition {
    */
   #backoffMs(): number {
     const { world } = this.#services.context.settings;
-    const ownMs = this.#splits === 0 ? this.#given.lockKind.retryDelayMs?.() : undefined;
-    return ownMs ?? retryDelayMs(this.#terms.retry, this.#splits || this.attempts, () => world.random());
+    const ownMs = this.#splitVoteCount === 0 ? this.#params.lockKind.retryDelayMs?.() : undefined;
+    return (
+      ownMs ?? retryDelayMs(this.#options.retry, this.#splitVoteCount || this.attempts, () => world.random())
+    );
   }
 
   async #sleep(ms: number, wakesAtRelease: boolean): Promise<void> {
@@ -303,8 +318,8 @@ export class Acquisition {
    * Returns how much longer the caller may wait for the lock. With the default `waitMs`, time spent waiting for a
    * restarted server's grace period to end doesn't count.
    */
-  #leftMs(): number {
-    const { waitMs, waitsOutGrace } = this.#terms;
+  #remainingWaitMs(): number {
+    const { waitMs, waitsOutGrace } = this.#options;
     const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;
     return this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_MS + waitMs) + waitMs - this.#nowMs();
   }
@@ -314,7 +329,7 @@ export class Acquisition {
   }
 
   #firstKey(): string {
-    return this.#last?.claim.resources[0]?.lock ?? '';
+    return this.#lastRound?.claim.resources[0]?.lock ?? '';
   }
 
   /** Builds the error from the replies so far. A round may be decided before all instances have replied. */
@@ -322,30 +337,30 @@ export class Acquisition {
     const { context, recovery } = this.#services;
     const evidence = {
       reason: this.#reason,
-      verdicts: this.#last?.verdicts ?? [],
+      verdicts: this.#lastRound?.verdicts ?? [],
       quorum: context.quorum.votes,
     };
     const outage = !isContended(evidence) && {
       advice: adviceOf(evidence.verdicts, context.quorum),
-      missing: recovery.missing(this.#firstKey()),
+      missing: recovery.listMissingInstances(this.#firstKey()),
     };
     return new LockUnavailable({
       ...evidence,
-      resources: this.#given.resources,
+      resources: this.#params.resources,
       attempts: this.attempts,
       ...outage,
     });
   }
 
   #reportRefusal(error: unknown): void {
-    if (this.#given.isCampaign && error instanceof LockUnavailable && error.isContention) return;
+    if (this.#params.isCampaign && error instanceof LockUnavailable && error.isContention) return;
     this.#services.context.reporter.refusals.report(() => ({
       kind: 'refusal',
-      resources: this.#given.resources,
+      resources: this.#params.resources,
       reason: error instanceof LockUnavailable ? error.reason : 'aborted',
       attempts: this.attempts,
       waitedMs: this.#nowMs() - this.#startMs,
-      verdicts: this.#last?.verdicts ?? [],
+      verdicts: this.#lastRound?.verdicts ?? [],
     }));
   }
 }

@@ -7,7 +7,7 @@
  */
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
 
-interface Followed {
+interface FollowedWorld {
   readonly world: World;
   readonly wallMs: number;
   readonly monotonicMs: number;
@@ -33,14 +33,14 @@ export function worldOfClients(clients: readonly unknown[]): World | undefined {
 }
 
 class FollowedClock implements World {
-  readonly #followed: readonly Followed[];
+  readonly #followed: readonly FollowedWorld[];
   readonly #real: World;
-  readonly #hasReal: boolean;
+  readonly #hasRealTimeInstance: boolean;
   readonly #realStartMs: number;
 
   constructor(worlds: readonly World[], real: World, hasReal: boolean) {
     this.#real = real;
-    this.#hasReal = hasReal;
+    this.#hasRealTimeInstance = hasReal;
     this.#realStartMs = real.monotonicMs();
     this.#followed = worlds.map((world) => ({
       world,
@@ -52,7 +52,7 @@ class FollowedClock implements World {
   nowMs(): number {
     const startMs = this.#followed[0]?.wallMs ?? 0;
     const movedMs = Math.max(...this.#followed.map(({ world, wallMs }) => world.nowMs() - wallMs));
-    return Math.floor(startMs + movedMs + this.#realMs());
+    return Math.floor(startMs + movedMs + this.#elapsedRealMs());
   }
 
   nowMicros(): number {
@@ -61,11 +61,11 @@ class FollowedClock implements World {
 
   monotonicMs(): number {
     const movedMs = this.#followed.map(({ world, monotonicMs }) => world.monotonicMs() - monotonicMs);
-    return Math.max(...movedMs) + this.#realMs();
+    return Math.max(...movedMs) + this.#elapsedRealMs();
   }
 
-  #realMs(): number {
-    return this.#hasReal ? this.#real.monotonicMs() - this.#realStartMs : 0;
+  #elapsedRealMs(): number {
+    return this.#hasRealTimeInstance ? this.#real.monotonicMs() - this.#realStartMs : 0;
   }
 
   random(): number {
@@ -87,7 +87,7 @@ class FollowedClock implements World {
       callback();
     };
     for (const { world } of this.#followed) timers.push(world.setTimer(fire, delayMs, options));
-    if (this.#hasReal) timers.push(this.#real.setTimer(fire, delayMs, options));
+    if (this.#hasRealTimeInstance) timers.push(this.#real.setTimer(fire, delayMs, options));
     return { cancel };
   }
 

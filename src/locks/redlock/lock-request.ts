@@ -1,26 +1,31 @@
 /** Validates the arguments of a lock call, and chooses the kind of lock from them. */
 import { slotOf } from '../../client/hash-slot.ts';
 import { keysOf, type ResourceKeys } from './core/key.ts';
-import { wantRequest } from './core/request.ts';
+import { writerWaitingRequest } from './core/request.ts';
 import { FairKind } from './kind/fair.ts';
-import { GatherKind } from './kind/gather.ts';
+import { MultiResourceKind } from './kind/gather.ts';
 import { ExclusiveKind, type LockKind, SharedKind } from './kind/lock-kind.ts';
-import { type Retrying, RetryingKind } from './kind/retrying.ts';
+import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
 import { PermitKind, slotsOf } from './kind/semaphore.ts';
-import { type LockOptions, resourcesOf, type Terms, termsOf } from './quorum/option.ts';
+import {
+  type LockOptions,
+  normalizeResources,
+  type ResolvedLockOptions,
+  resolveLockOptions,
+} from './quorum/option.ts';
 import type { QuorumContext } from './quorum/quorum-context.ts';
 
 export interface LockRequest {
   readonly resources: readonly string[];
   /** The keys of each resource, or for a semaphore the keys of each permit. */
   readonly keys: readonly ResourceKeys[];
-  readonly terms: Terms;
+  readonly terms: ResolvedLockOptions;
   /** Whether a taken lock is not an error, as for `tryAcquire`. */
   readonly isTry?: boolean;
   /** Whether the caller is standing for leader, so that a taken lock isn't even a refusal. */
   readonly isCampaign?: boolean;
   /** Set for a caller of tidelock/node-redlock. */
-  readonly retrying?: Retrying;
+  readonly retrying?: RetryPolicy;
 }
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
@@ -30,8 +35,8 @@ export function parseRequest(
   options: LockOptions,
 ): LockRequest {
   cancellations.throwIfClosed();
-  const resources = resourcesOf(given);
-  const terms = termsOf(settings, options);
+  const resources = normalizeResources(given);
+  const terms = resolveLockOptions(settings, options);
   const { permits } = terms;
   if (permits > 0 && resources.length > 1)
     throw new RangeError(`a semaphore (permits) needs exactly one resource, got ${resources.length}`);
@@ -56,20 +61,24 @@ export function isPlainMutex({ terms, keys }: LockRequest): boolean {
  * Creates the LockKind for a request.
  * @param nextName returns a unique name for a waiter in a fair lock's queue
  */
-export function kindOf(context: QuorumContext, request: LockRequest, nextName: () => string): LockKind {
+export function createLockKind(
+  context: QuorumContext,
+  request: LockRequest,
+  nextName: () => string,
+): LockKind {
   const { keys, terms, resources } = request;
   const { ttlMs, permits, isShared, waitMs } = terms;
   const { hints, batchers, settings } = context;
-  const given = { keys, ttlMs, hint: () => hints.of(resources) };
+  const given = { keys, ttlMs, tokenHint: () => hints.of(resources) };
   if (request.retrying !== undefined) return new RetryingKind(given, request.retrying, waitMs > 0);
   if (permits > 0) return new PermitKind(context, given);
   if (isShared) return new SharedKind(given);
   const want = (ms: number) => {
-    for (const batcher of batchers) batcher.send(wantRequest(keys, ms), () => {});
+    for (const batcher of batchers) batcher.send(writerWaitingRequest(keys, ms), () => {});
   };
   if (terms.isFair)
     return new FairKind(context, { ...given, waiter: nextName() }, waitMs === 0 ? undefined : want);
-  if (keys.length > 1 && waitMs > 0) return new GatherKind(context, given, want);
+  if (keys.length > 1 && waitMs > 0) return new MultiResourceKind(context, given, want);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
   const queued = isPlainMutex(request) && waitMs > 0 && !settings.waitForDisk ? keys[0] : undefined;
   return new ExclusiveKind(given, waitMs === 0 ? undefined : want, queued);

@@ -3,7 +3,7 @@
 import { LockLost, type Verdict } from './failure/error.ts';
 import type { ExtendOptions, HeldLock } from './hold/held-lock.ts';
 import type { Release } from './hold/release.ts';
-import { extendOptionsOf } from './option-check.ts';
+import { normalizeExtendOptions } from './option-check.ts';
 
 /**
  * A lock that you hold. You get one from {@link Redlock.acquire}, or as the argument of your callback.
@@ -114,7 +114,7 @@ export class Lock {
    * ```
    */
   ensureValid(): void {
-    if (this.#nestedRelease !== undefined) throw this.#lossOfNested();
+    if (this.#nestedRelease !== undefined) throw this.#createNestedLossError();
     this.#heldLock.ensureValid();
   }
 
@@ -134,7 +134,7 @@ export class Lock {
    * ```
    */
   async extend(options: ExtendOptions | number = {}): Promise<number> {
-    const known = extendOptionsOf(options);
+    const known = normalizeExtendOptions(options);
     this.ensureValid();
     return this.#heldLock.extend(known);
   }
@@ -175,7 +175,7 @@ export class Lock {
   async transfer(options: ExtendOptions | number = {}): Promise<string> {
     if (this.#isNested)
       throw new RangeError('a reentrant lock can only be transferred by the call that acquired it');
-    return this.#heldLock.transfer(extendOptionsOf(options));
+    return this.#heldLock.transfer(normalizeExtendOptions(options));
   }
 
   /** Calls {@link Lock.release}, for `await using`. */
@@ -183,7 +183,7 @@ export class Lock {
     await this.release();
   }
 
-  #lossOfNested(): LockLost {
+  #createNestedLossError(): LockLost {
     return new LockLost({ resources: this.resources, reason: 'released', atMs: this.#heldLock.nowMs });
   }
 }

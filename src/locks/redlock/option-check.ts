@@ -7,10 +7,10 @@ import type { FaultBudget } from './core/quorum.ts';
 import type { ExtendOptions } from './hold/held-lock.ts';
 import type { Backoff, LockOptions, RedlockOptions } from './quorum/option.ts';
 
-type Names<Options> = { readonly [Name in keyof Required<Options>]: true };
+type OptionNames<Options> = { readonly [Name in keyof Required<Options>]: true };
 
-const EXTEND: Names<ExtendOptions> = { ttlMs: true, minValidityMs: true, signal: true };
-const SHARED = {
+const EXTEND_OPTION_NAMES: OptionNames<ExtendOptions> = { ttlMs: true, minValidityMs: true, signal: true };
+const COMMON_OPTION_NAMES = {
   ttlMs: true,
   minValidityMs: true,
   waitMs: true,
@@ -18,16 +18,16 @@ const SHARED = {
   label: true,
   maxHoldMs: true,
 } as const;
-const LOCK: Names<LockOptions> = {
-  ...SHARED,
+const LOCK_OPTION_NAMES: OptionNames<LockOptions> = {
+  ...COMMON_OPTION_NAMES,
   signal: true,
   shared: true,
   permits: true,
   reentrant: true,
   fair: true,
 };
-const REDLOCK: Names<RedlockOptions> = {
-  ...SHARED,
+const REDLOCK_OPTION_NAMES: OptionNames<RedlockOptions> = {
+  ...COMMON_OPTION_NAMES,
   tolerate: true,
   quorum: true,
   clockRateBound: true,
@@ -44,8 +44,8 @@ const REDLOCK: Names<RedlockOptions> = {
   world: true,
 };
 
-const BACKOFF: Names<Backoff> = { baseMs: true, capMs: true };
-const TOLERATE: Names<FaultBudget> = { dataLoss: true, amnesia: true };
+const BACKOFF_OPTION_NAMES: OptionNames<Backoff> = { baseMs: true, capMs: true };
+const TOLERATE_OPTION_NAMES: OptionNames<FaultBudget> = { dataLoss: true, amnesia: true };
 
 /** Maps the option names of redlock, redis-semaphore and other libraries to ours, for error messages. */
 const ALIASES: Readonly<Record<string, string>> = {
@@ -70,9 +70,9 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 /** @throws TypeError for an unknown option */
-export function checkedRedlockOptions(options: RedlockOptions): RedlockOptions {
-  const known = checkOptionNames(options, REDLOCK, 'Redlock');
-  checkOptions(known?.tolerate, Object.keys(TOLERATE), { what: 'tolerate' });
+export function checkRedlockOptions(options: RedlockOptions): RedlockOptions {
+  const known = checkOptionNames(options, REDLOCK_OPTION_NAMES, 'Redlock');
+  checkOptions(known?.tolerate, Object.keys(TOLERATE_OPTION_NAMES), { ownerName: 'tolerate' });
   return known;
 }
 
@@ -80,39 +80,45 @@ export function checkedRedlockOptions(options: RedlockOptions): RedlockOptions {
  * Normalises the options of a call, which may be an object, a TTL, or a TTL followed by an object.
  * @throws TypeError for an unknown option
  */
-export function lockOptionsOf(given: LockOptions | number = {}, more?: LockOptions): LockOptions {
-  if (typeof given !== 'number') return checkOptionNames(given, LOCK, 'a lock');
-  return { ...checkOptionNames(more ?? {}, LOCK, 'a lock'), ttlMs: given };
+export function normalizeLockOptions(given: LockOptions | number = {}, more?: LockOptions): LockOptions {
+  if (typeof given !== 'number') return checkOptionNames(given, LOCK_OPTION_NAMES, 'a lock');
+  return { ...checkOptionNames(more ?? {}, LOCK_OPTION_NAMES, 'a lock'), ttlMs: given };
 }
 
 /** @throws TypeError for an option that isn't in `names` */
 export function checkedNames<Options extends object>(
   options: Options,
   names: readonly (keyof Options & string)[],
-  what: string,
+  ownerName: string,
 ): Options {
-  checkOptions(options, names, { what, aliases: { ...ALIASES, period: 'periodMs', interval: 'periodMs' } });
+  checkOptions(options, names, {
+    ownerName,
+    aliases: { ...ALIASES, period: 'periodMs', interval: 'periodMs' },
+  });
   return options;
 }
 
 /** Normalises the options of an extension, which may be an object or a TTL. */
-export function extendOptionsOf(given: ExtendOptions | number = {}): ExtendOptions {
-  return typeof given === 'number' ? { ttlMs: given } : checkOptionNames(given, EXTEND, 'an extension');
+export function normalizeExtendOptions(given: ExtendOptions | number = {}): ExtendOptions {
+  return typeof given === 'number'
+    ? { ttlMs: given }
+    : checkOptionNames(given, EXTEND_OPTION_NAMES, 'an extension');
 }
 
 /** Checks the option names. The fast path confirms that all are known without allocating an array. */
 function checkOptionNames<Options extends object>(
   options: Options,
-  names: Names<Options>,
-  what: string,
+  names: OptionNames<Options>,
+  ownerName: string,
 ): Options {
   if (typeof options === 'object' && options !== null) {
     let isKnown = true;
     for (const name in options) isKnown &&= Object.hasOwn(names, name);
     if (isKnown && !('retry' in options)) return options;
   }
-  checkOptions(options, Object.keys(names), { what, aliases: ALIASES });
+  checkOptions(options, Object.keys(names), { ownerName, aliases: ALIASES });
   const { retry } = Object(options) as LockOptions;
-  if (typeof retry !== 'function') checkOptions(retry, Object.keys(BACKOFF), { what: 'retry' });
+  if (typeof retry !== 'function')
+    checkOptions(retry, Object.keys(BACKOFF_OPTION_NAMES), { ownerName: 'retry' });
   return options;
 }

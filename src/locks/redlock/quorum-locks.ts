@@ -3,8 +3,8 @@
  * docs/locks/lock-internals.md lists in reading order.
  */
 import type { Instance } from '../../client/instance.ts';
-import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
-import type { Layout, ResourceKeys } from './core/key.ts';
+import { type Acquired, Acquisition, type AcquisitionParams, type SharedServices } from './acquisition.ts';
+import type { KeyLayout, ResourceKeys } from './core/key.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest, type Claim, releaseRequest } from './core/request.ts';
 import { LockUnavailable } from './failure/error.ts';
@@ -16,13 +16,13 @@ import { LinkedList } from './instance/linked-list.ts';
 import { AdoptedKind } from './kind/adopted.ts';
 import type { LockKind } from './kind/lock-kind.ts';
 import { Lock } from './lock.ts';
-import { isPlainMutex, kindOf, type LockRequest, parseRequest } from './lock-request.ts';
-import { type LockOptions, type RedlockOptions, replyWaitOf } from './quorum/option.ts';
+import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
+import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
 import { buildContext, type QuorumContext, type Safeguards } from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
-import { keepAlive, type LockCallback, runWhileHeld, scoped } from './using.ts';
+import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { inboxOf, parseHandOver } from './wait/queue-place.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
@@ -47,12 +47,12 @@ interface RunningCallback {
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
-  readonly #held = new LinkedList<HeldLock>();
-  readonly #running = new Set<RunningCallback>();
+  readonly #heldLocks = new LinkedList<HeldLock>();
+  readonly #runningCallbacks = new Set<RunningCallback>();
   readonly #owner: HeldLockOwner = {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
-      if (held.ownerLink !== undefined) this.#held.remove(held.ownerLink);
+      if (held.ownerLink !== undefined) this.#heldLocks.remove(held.ownerLink);
       // Check once more whether any instance needs recovery. The instances that were too slow to be part of the quorum
       // have replied by now.
       this.#recover(held.won);
@@ -61,27 +61,27 @@ export class QuorumLocks {
       if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
     },
     onNotified: ({ terms, claim }, listeners) => {
-      this.#services.releaseFeed.noteOwnRelease(terms.channels, claim.resources, listeners);
+      this.#services.releaseFeed.recordLocalRelease(terms.channels, claim.resources, listeners);
       terms.turn.leave();
     },
   };
   #reentrant: ReentrantLocks | undefined;
   #closing: Promise<void> | undefined;
   /** Resolves when the locks without a callback that `close` waits for have ended. */
-  #othersEnded: Promise<unknown> | undefined;
-  #claims = 0;
+  #nonCallbackLocksEnded: Promise<unknown> | undefined;
+  #claimCount = 0;
 
   /** @param without safety measures to turn off, which only this package's tests do */
   constructor(
     instances: readonly Instance[],
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
-    layout: Layout = { names: 'prefixed' },
+    layout: KeyLayout = { names: 'prefixed' },
   ) {
     const context = buildContext(instances, options, without, {
       layout,
       onReconnect: () => {
-        for (const held of this.#held.toArray()) held.reassert();
+        for (const held of this.#heldLocks.toArray()) held.reassert();
       },
       onGrace: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
@@ -93,8 +93,8 @@ export class QuorumLocks {
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
-      nextValue: (label) => `${client}-${++this.#claims}@${label}`,
-      onStray: (keys, message, instance) => this.#releaseStrayGrant(keys, message, instance),
+      nextValue: (label) => `${client}-${++this.#claimCount}@${label}`,
+      onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
   }
@@ -108,12 +108,12 @@ export class QuorumLocks {
   }
 
   get counters(): LockCounters {
-    return this.context.reporter.counters(this.#held.size);
+    return this.context.reporter.counters(this.#heldLocks.size);
   }
 
   /** Returns the lock with this value, if this object holds it. */
   findHeld(value: string): HeldLock | undefined {
-    return this.#held.toArray().find((held) => held.value === value);
+    return this.#heldLocks.toArray().find((held) => held.value === value);
   }
 
   /** @throws LockUnavailable if the lock isn't acquired in time */
@@ -141,7 +141,7 @@ export class QuorumLocks {
     options: LockOptions,
     callback: LockCallback<T>,
   ): Promise<T> {
-    return this.#use(await this.acquire(resources, options), options, scoped(callback));
+    return this.#runWithLock(await this.acquire(resources, options), options, withLockScope(callback));
   }
 
   /** Like `using`, but skips the callback if someone else holds the lock. */
@@ -153,13 +153,13 @@ export class QuorumLocks {
     const lock = await this.tryAcquire(resources, options);
     return lock === undefined
       ? { ran: false }
-      : { ran: true, value: await this.#use(lock, options, scoped(callback)) };
+      : { ran: true, value: await this.#runWithLock(lock, options, withLockScope(callback)) };
   }
 
   /** Like `using`, for a caller to which a taken lock is normal, so that telemetry doesn't report it as a refusal. */
   async campaign<T>(name: string, options: LockOptions, term: (lock: Lock) => Promise<T>): Promise<T> {
     const request = { ...parseRequest(this.context, name, options), isTry: true, isCampaign: true };
-    return this.#use(await this.request(request), options, term);
+    return this.#runWithLock(await this.request(request), options, term);
   }
 
   /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
@@ -173,7 +173,7 @@ export class QuorumLocks {
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
-    return this.#use(await this.adopt(text, options), {}, scoped(callback));
+    return this.#runWithLock(await this.adopt(text, options), {}, withLockScope(callback));
   }
 
   /**
@@ -183,13 +183,16 @@ export class QuorumLocks {
    */
   async close(timeoutMs = CLOSE_TIMEOUT_MS, waitsForLocks = false): Promise<void> {
     this.#closing ??= this.#shutDown(timeoutMs, waitsForLocks);
-    const enclosing = scopes.enclosing();
-    const running = [...this.#running];
+    const enclosing = scopes.enclosingLocks();
+    const running = [...this.#runningCallbacks];
     const own = running.filter(({ held }) => enclosing.includes(held));
     if (own.length === 0) return this.#closing;
     // The shutdown waits for the caller's own callbacks, so only wait for the rest.
     for (const call of own) call.markIdle();
-    await Promise.race([this.#closing, Promise.all([...running.map(({ idle }) => idle), this.#othersEnded])]);
+    await Promise.race([
+      this.#closing,
+      Promise.all([...running.map(({ idle }) => idle), this.#nonCallbackLocksEnded]),
+    ]);
   }
 
   /**
@@ -197,18 +200,18 @@ export class QuorumLocks {
    * Acquisition and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
    */
   #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
-    const turn = this.#turnIfUncontended(request);
+    const turn = this.#takeTurnIfUncontended(request);
     if (turn === undefined) {
-      resolve(this.#reenter(request) ?? this.#runAcquisition(request, this.#kindOf(request)));
+      resolve(this.#reenter(request) ?? this.#runAcquisition(request, this.#createLockKind(request)));
       return;
     }
-    const round = this.#firstRound(request);
+    const round = this.#createFirstRound(request);
     round.start(() => {
       if (round.isWon) {
         round.report(request.resources, 1);
         const channels = [(request.keys[0] as ResourceKeys).channel];
         resolve(
-          this.#hold(
+          this.#createHeldLock(
             request,
             { won: round, turn, attempts: 1, waitedMs: round.tookMs, wasFree: true },
             channels,
@@ -217,13 +220,15 @@ export class QuorumLocks {
       } else {
         // The round failed. Continue in a microtask, so that the requests that undo its partial grants are sent first.
         const begun = { turn, lost: round };
-        resolve(Promise.resolve().then(() => this.#runAcquisition(request, this.#kindOf(request), begun)));
+        resolve(
+          Promise.resolve().then(() => this.#runAcquisition(request, this.#createLockKind(request), begun)),
+        );
       }
     });
   }
 
   /** Takes the caller's turn in this process if the request qualifies for the fast path. */
-  #turnIfUncontended(request: LockRequest): Turn | undefined {
+  #takeTurnIfUncontended(request: LockRequest): Turn | undefined {
     const { reporter } = this.context;
     const { releaseFeed, localQueue, client } = this.#services;
     if (!isPlainMutex(request) || request.terms.reentrant) return undefined;
@@ -235,10 +240,10 @@ export class QuorumLocks {
       if (releaseFeed.isOpen(inboxOf(keys, client)) || releaseFeed.yieldMs([keys.channel]) > 0)
         return undefined;
     }
-    return localQueue.enterNow(request.resources);
+    return localQueue.tryTakeTurn(request.resources);
   }
 
-  #firstRound({ resources, keys, terms }: LockRequest): RoundRunner {
+  #createFirstRound({ resources, keys, terms }: LockRequest): RoundRunner {
     const { ttlMs, minValidityMs, signal, label, waitMs, isPatient } = terms;
     const { hints, cancellations, firstAsked, settings } = this.context;
     const claim: Claim = { resources: keys, value: this.#services.nextValue(label) };
@@ -250,7 +255,7 @@ export class QuorumLocks {
       givesBack: true,
       cancellation: signal === undefined ? undefined : cancellations.of(signal),
       asked: firstAsked.of((keys[0] as ResourceKeys).lock),
-      patienceMs: replyWaitOf(settings, isPatient ? undefined : waitMs),
+      patienceMs: replyTimeoutMs(settings, isPatient ? undefined : waitMs),
     });
   }
 
@@ -258,11 +263,17 @@ export class QuorumLocks {
   #runAcquisition(
     request: LockRequest,
     lockKind: LockKind,
-    begun?: AcquisitionTerms['begun'],
+    fastPathAttempt?: AcquisitionParams['fastPathAttempt'],
   ): Promise<Lock> {
     const { resources, terms, isCampaign = false } = request;
-    const acquisition = new Acquisition(this.#services, { resources, terms, lockKind, begun, isCampaign });
-    const run = async () => this.#hold(request, await acquisition.run(), lockKind.channels);
+    const acquisition = new Acquisition(this.#services, {
+      resources,
+      terms,
+      lockKind,
+      fastPathAttempt,
+      isCampaign,
+    });
+    const run = async () => this.#createHeldLock(request, await acquisition.run(), lockKind.channels);
     const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
     // For `tryAcquire`, don't record contention as an error in the span. Keep the error, and rethrow it after the span
@@ -284,15 +295,15 @@ export class QuorumLocks {
       .then((lock) => lock ?? Promise.reject(refusal));
   }
 
-  #kindOf(request: LockRequest): LockKind {
-    return kindOf(this.context, request, () => `${this.#services.client}-${++this.#claims}`);
+  #createLockKind(request: LockRequest): LockKind {
+    return createLockKind(this.context, request, () => `${this.#services.client}-${++this.#claimCount}`);
   }
 
   /**
    * Creates the lock after a round has been won. If `close` was called in the meantime, this releases the lock and
    * rejects.
    */
-  #hold(
+  #createHeldLock(
     { resources, terms }: LockRequest,
     acquired: Acquired,
     channels: readonly string[],
@@ -308,7 +319,7 @@ export class QuorumLocks {
       wasFree,
       owner: this.#owner,
     });
-    held.ownerLink = this.#held.add(held);
+    held.ownerLink = this.#heldLocks.add(held);
     reporter.grants.report(() => {
       const { value, token, remainingMs } = held;
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
@@ -332,7 +343,7 @@ export class QuorumLocks {
   }
 
   /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
-  async #use<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
+  async #runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
     const { world } = this.context.settings;
     const { held, resources } = lock;
     if (options.reentrant === true && !lock.isNested) {
@@ -347,21 +358,21 @@ export class QuorumLocks {
     const finished = new Promise<void>((resolve) => (finish = resolve));
     const idle = new Promise<void>((resolve) => (markIdle = resolve));
     const call = { held, finished, idle, markIdle };
-    this.#running.add(call);
-    const stop = keepAlive(held, world);
+    this.#runningCallbacks.add(call);
+    const stop = startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
     } finally {
       stop();
       await lock.release();
-      this.#running.delete(call);
+      this.#runningCallbacks.delete(call);
       finish();
       markIdle();
     }
   }
 
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
-  #releaseStrayGrant(keys: ResourceKeys, message: string, instance: number): void {
+  #releaseOrphanedGrant(keys: ResourceKeys, message: string, instance: number): void {
     const value = parseHandOver(message)?.value;
     if (value === undefined || this.findHeld(value) !== undefined) return;
     const request = releaseRequest({ resources: [keys], value }, 'waiters', this.context.settings.ttlMs);
@@ -379,20 +390,22 @@ export class QuorumLocks {
     cancellations.close();
     sharedTimer.cancelAll();
     this.#services.recovery.close();
-    const held = this.#held.toArray();
-    const running = [...this.#running];
+    const held = this.#heldLocks.toArray();
+    const running = [...this.#runningCallbacks];
     const withCallback = new Set(running.map((call) => call.held));
     const others = waitsForLocks ? held.filter((each) => !withCallback.has(each)) : [];
     if (running.length + others.length > 0) {
-      this.#othersEnded = Promise.all(others.map((each) => new Promise<void>((end) => each.onEnd(end))));
+      this.#nonCallbackLocksEnded = Promise.all(
+        others.map((each) => new Promise<void>((end) => each.onEnd(end))),
+      );
       for (const each of held) each.interrupt('is about to be released: close() was called');
-      const done = Promise.all([...running.map(({ finished }) => finished), this.#othersEnded]);
+      const done = Promise.all([...running.map(({ finished }) => finished), this.#nonCallbackLocksEnded]);
       await sleep(settings.world, timeoutMs, undefined, wakerOf(done));
       // The last of them may still be on its way to the servers.
       await Promise.all(held.map((each) => (each.isHeld ? undefined : each.release())));
     }
     renewals.close();
-    await Promise.all(this.#held.toArray().map((held) => held.release()));
+    await Promise.all(this.#heldLocks.toArray().map((held) => held.release()));
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.over(), endOfTurn.over()]); // Flushes the releases queued by the steps above.

@@ -18,7 +18,7 @@ const LOSS_GRACE_MS = 1_000;
 const MAX_CAUSES = 16;
 
 /** Renews a lock until it is lost or the returned function is called. */
-export function keepAlive(held: HeldLock, world: World): () => void {
+export function startRenewal(held: HeldLock, world: World): () => void {
   let stopping: AbortController | undefined;
   let timer: Timer | undefined;
   const schedule = () => {
@@ -82,7 +82,7 @@ export async function runWhileHeld<T>(
 }
 
 /** Wraps a user's callback, so that calls from inside it can be recognised (see hold/scope.ts). */
-export function scoped<T>(callback: LockCallback<T>): (lock: Lock) => Promise<T> {
+export function withLockScope<T>(callback: LockCallback<T>): (lock: Lock) => Promise<T> {
   return (lock) => scopes.run(lock.held, () => callback(lock));
 }
 

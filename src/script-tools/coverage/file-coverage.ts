@@ -77,14 +77,14 @@ export interface CoverageCount {
 
 export type Metric = 'lines' | 'branches' | 'functions';
 
-const HITS: Readonly<Record<Metric, (file: FileCoverage) => readonly number[]>> = {
+const HIT_COUNTS_BY_METRIC: Readonly<Record<Metric, (file: FileCoverage) => readonly number[]>> = {
   lines: (file) => file.lines.map(([, hits]) => hits),
   branches: (file) => file.branches.flatMap(({ hits }) => hits),
   functions: (file) => file.functions.map(({ hits }) => hits),
 };
 
 export function countCoverage(files: readonly FileCoverage[], measure: Metric): CoverageCount {
-  const hits = files.flatMap(HITS[measure]);
+  const hits = files.flatMap(HIT_COUNTS_BY_METRIC[measure]);
   return { total: hits.length, covered: hits.filter((each) => each > 0).length };
 }
 

@@ -1,7 +1,7 @@
 /** Adds Lua coverage to a report in Istanbul's format, which Jest, Vitest, c8 and nyc all use. */
 import { resolve } from 'node:path';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
-import { offsetIn } from '../project/embedded/text.ts';
+import { indexToFileOffset } from '../project/embedded/text.ts';
 import type { FileCoverage } from './file-coverage.ts';
 
 interface Range {
@@ -9,17 +9,17 @@ interface Range {
   readonly end: { readonly line: number; readonly column: number };
 }
 
-type Numbered<Item> = Readonly<Record<string, Item>>;
+type ById<Item> = Readonly<Record<string, Item>>;
 
 /** The coverage of one file. Each map of locations has a map of hit counts with the same keys. */
 export interface IstanbulFile {
   readonly path: string;
-  readonly statementMap: Numbered<Range>;
-  readonly s: Numbered<number>;
-  readonly fnMap: Numbered<object>;
-  readonly f: Numbered<number>;
-  readonly branchMap: Numbered<object>;
-  readonly b: Numbered<readonly number[]>;
+  readonly statementMap: ById<Range>;
+  readonly s: ById<number>;
+  readonly fnMap: ById<object>;
+  readonly f: ById<number>;
+  readonly branchMap: ById<object>;
+  readonly b: ById<readonly number[]>;
 }
 
 /** Files by their absolute path. */
@@ -33,7 +33,7 @@ interface Context {
 }
 
 /** Returns a report that covers both languages. */
-export function withLua(
+export function mergeLuaCoverage(
   report: IstanbulReport,
   files: readonly FileCoverage[],
   { root, scripts }: Context,
@@ -43,20 +43,23 @@ export function withLua(
     const path = keys.get(resolve(root, file.path)) ?? resolve(root, file.path);
     // The entry of an imported Lua file describes the generated JavaScript, so it is replaced.
     const own = path.endsWith('.lua') ? undefined : report[path];
-    return [path, mergeFile({ ...EMPTY, ...own, path }, file, linesInStrings(file.path, scripts))] as const;
+    return [
+      path,
+      mergeFile({ ...EMPTY_FILE_COVERAGE, ...own, path }, file, linesInStrings(file.path, scripts)),
+    ] as const;
   });
   return { ...report, ...Object.fromEntries(merged) };
 }
 
-const EMPTY = { statementMap: {}, s: {}, fnMap: {}, f: {}, branchMap: {}, b: {} };
+const EMPTY_FILE_COVERAGE = { statementMap: {}, s: {}, fnMap: {}, f: {}, branchMap: {}, b: {} };
 
 /** Returns the lines of a source file that lie completely inside a script's string literals. */
 function linesInStrings(path: string, scripts: readonly EmbeddedScript[]): ReadonlySet<number> {
   const lines = new Set<number>();
-  for (const piece of scripts.flatMap(({ pieces }) => pieces)) {
+  for (const piece of scripts.flatMap(({ fragments }) => fragments)) {
     if (piece.kind !== 'known' || piece.file.path !== path) continue;
-    const last = piece.file.placeOf(offsetIn(piece, piece.value.length)).line;
-    for (let line = piece.file.placeOf(piece.start).line + 1; line < last; line++) lines.add(line);
+    const last = piece.file.positionOf(indexToFileOffset(piece, piece.value.length)).line;
+    for (let line = piece.file.positionOf(piece.start).line + 1; line < last; line++) lines.add(line);
   }
   return lines;
 }
@@ -107,15 +110,15 @@ function withRanges<Item extends { readonly line: number }>(
 }
 
 function zip<Location, Hits>(
-  places: Numbered<Location>,
-  hits: Numbered<Hits>,
+  places: ById<Location>,
+  hits: ById<Hits>,
 ): readonly (readonly [Location, Hits])[] {
   return Object.entries(places).map(([key, place]) => [place, hits[key] as Hits]);
 }
 
 function unzip<Location, Hits>(
   pairs: readonly (readonly [Location, Hits])[],
-): readonly [Numbered<Location>, Numbered<Hits>] {
+): readonly [ById<Location>, ById<Hits>] {
   return [
     Object.fromEntries(pairs.map(([place], i) => [i, place])),
     Object.fromEntries(pairs.map(([, hits], i) => [i, hits])),

@@ -24,7 +24,7 @@ interface ReportContext {
   readonly sourceFinder: unknown;
 }
 
-const WRAPPED = Symbol.for('tidelock.jest-coverage');
+const WRAPPED_MARKER = Symbol.for('tidelock.jest-coverage');
 
 export function addLuaCoverage(
   environment: Record<string, string | undefined>,
@@ -38,7 +38,7 @@ export function addLuaCoverage(
       );
     return;
   }
-  if (WRAPPED in reporter) return;
+  if (WRAPPED_MARKER in reporter) return;
   const { onRunStart, onRunComplete, _getCoverageResult } = reporter;
   let coverage: RunnerCoverage | undefined;
   let ignored: readonly RegExp[] = [];
@@ -73,7 +73,7 @@ export function addLuaCoverage(
       };
     },
   };
-  Object.assign(reporter, wrappers, { [WRAPPED]: true });
+  Object.assign(reporter, wrappers, { [WRAPPED_MARKER]: true });
 }
 
 /** Follows Jest's own dependencies, so that it also works with pnpm and with several copies of Jest. */

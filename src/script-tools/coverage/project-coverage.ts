@@ -1,12 +1,12 @@
 /** Matches the scripts that ran to a project's files, and adds the scripts that never ran with no hits. */
 
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
-import { unrunScript } from '../../embedded/scripting/coverage/unrun-script.ts';
+import { createEmptyCoverage } from '../../embedded/scripting/coverage/unrun-script.ts';
 import type { LineMap } from '../../embedded/scripting/include/source-text.ts';
 import { placeholderCode } from '../lint/syntax/placeholder.ts';
 import { assemble } from '../project/embedded/assembled.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
-import type { Piece } from '../project/embedded/text.ts';
+import type { Fragment } from '../project/embedded/text.ts';
 import type { LuaFile, Project } from '../project/project.ts';
 import { FileCoverage } from './file-coverage.ts';
 
@@ -15,7 +15,7 @@ export type Warn = (message: string) => void;
 /** Computes each file's coverage, and collects the scripts that match no file. */
 export function coverageOfFiles(
   scripts: readonly ScriptCoverage[],
-  project: Pick<Project, 'sent' | 'scripts' | 'luaFiles'>,
+  project: Pick<Project, 'findSourceFiles' | 'scripts' | 'luaFiles'>,
   warn: Warn,
 ): { readonly files: readonly FileCoverage[]; readonly strangers: readonly string[] } {
   const files = new Map<string, FileCoverage>();
@@ -28,18 +28,18 @@ export function coverageOfFiles(
   for (const script of scripts) runs.set(script.source, [...(runs.get(script.source) ?? []), script]);
   const strangers = new Set<string>();
   for (const [text, all] of runs) {
-    const sent = project.sent(text);
+    const sent = project.findSourceFiles(text);
     if (sent.length === 0) strangers.add(text);
-    for (const { path, lines } of sent) for (const run of all) fileAt(path).add(run, lines);
+    for (const { path, lineMap } of sent) for (const run of all) fileAt(path).add(run, lineMap);
   }
   const unrun = [
     ...project.luaFiles.filter(({ path }) => !files.has(path)).map(fromLuaFile),
     ...project.scripts.map(fromEmbeddedScript),
   ];
-  for (const { place, source, lines } of unrun) {
-    const coverage = unrunCoverage(source, place, warn);
+  for (const { location, source, lineMapsByFile } of unrun) {
+    const coverage = unrunCoverage(source, location, warn);
     if (coverage === undefined) continue;
-    for (const [path, map] of lines) fileAt(path).addUnrun(coverage, map);
+    for (const [path, map] of lineMapsByFile) fileAt(path).addUnrun(coverage, map);
   }
   for (const script of project.scripts) warnAboutDynamicScript(script, files, warn);
   return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), strangers: [...strangers] };
@@ -50,57 +50,57 @@ export function coverageOfFiles(
  * would be misleading.
  */
 function warnAboutDynamicScript(
-  { isRun, unknown: [unknown], origins }: EmbeddedScript,
+  { isSentToRedis, unknown: [unknown], origins }: EmbeddedScript,
   files: ReadonlyMap<string, FileCoverage>,
   warn: Warn,
 ): void {
-  if (!isRun || unknown === undefined) return;
+  if (!isSentToRedis || unknown === undefined) return;
   const own = origins.filter(({ file }) => file === unknown.file.path);
   const counted = new Set(files.get(unknown.file.path)?.lines.map(([line]) => line));
   if (own.some(({ line }) => counted.has(line))) return;
-  const { file, line } = unknown.file.placeOf(unknown.offset);
+  const { file, line } = unknown.file.positionOf(unknown.offset);
   warn(`${file}:${line} is not in the report: it never ran, and part of its text is only known at run time`);
 }
 
 /** A script that may never have run, with a map from its lines to the lines of each source file. */
 interface UnrunScript {
   /** The script's location for messages. Undefined if the string may not be a script at all. */
-  readonly place: string | undefined;
+  readonly location: string | undefined;
   readonly source: string;
-  readonly lines: ReadonlyMap<string, LineMap | undefined>;
+  readonly lineMapsByFile: ReadonlyMap<string, LineMap | undefined>;
 }
 
 function fromLuaFile({ path, source }: LuaFile): UnrunScript {
   return {
-    place: path,
+    location: path,
     source: source.replace(/^\uFEFF/, '').replace(/^#!.*/, ''),
-    lines: new Map([[path, undefined]]),
+    lineMapsByFile: new Map([[path, undefined]]),
   };
 }
 
 export function fromEmbeddedScript({
   file,
   origins,
-  isCertain,
+  isCertainlyLua,
   unknown,
-  pieces,
+  fragments,
 }: EmbeddedScript): UnrunScript {
-  const lines = new Map<string, Map<number, number>>();
-  const { text, pieceAt, placeOf } = assemble(pieces, placeholderCode);
-  const isSure = (piece: Piece): boolean => piece.kind === 'known' && piece.mayDiffer !== true;
+  const lineMapsByFile = new Map<string, Map<number, number>>();
+  const { text, fragmentAt, positionOf } = assemble(fragments, placeholderCode);
+  const isSure = (piece: Fragment): boolean => piece.kind === 'known' && piece.isGuess !== true;
   let start = 0;
   text.split('\n').forEach((code, i) => {
     const [first, last] = [start + Math.max(0, code.search(/\S/)), start + code.trimEnd().length - 1];
     start += code.length + 1;
     // Skip lines whose text the application interpolates at run time. They are never counted as executed, so including
     // them would make 100% coverage unreachable.
-    if (![first, last].map(pieceAt).some(isSure)) return;
-    const origin = placeOf(first);
-    const own = lines.get(origin.file) ?? new Map<number, number>();
-    lines.set(origin.file, own.set(i + 1, origin.line));
+    if (![first, last].map(fragmentAt).some(isSure)) return;
+    const origin = positionOf(first);
+    const own = lineMapsByFile.get(origin.file) ?? new Map<number, number>();
+    lineMapsByFile.set(origin.file, own.set(i + 1, origin.line));
   });
-  const place = isCertain && unknown.length === 0 ? `${file}:${origins[0]?.line}` : undefined;
-  return { place, source: text.replace(/^\s*#!.*/, ''), lines };
+  const location = isCertainlyLua && unknown.length === 0 ? `${file}:${origins[0]?.line}` : undefined;
+  return { location, source: text.replace(/^\s*#!.*/, ''), lineMapsByFile };
 }
 
 /**
@@ -109,7 +109,7 @@ export function fromEmbeddedScript({
  */
 function unrunCoverage(source: string, place: string | undefined, warn: Warn): ScriptCoverage | undefined {
   try {
-    return unrunScript(source);
+    return createEmptyCoverage(source);
   } catch (error) {
     if (place !== undefined)
       warn(`${place} is not in the report: it never ran, and does not compile (${(error as Error).message})`);

@@ -9,10 +9,10 @@ import { includedFiles } from '../../embedded/scripting/include/expand.ts';
 import { isGenerated } from '../project/embedded/read-source-files.ts';
 import { findFiles } from '../project/file/find-files.ts';
 import { luaFilesIn } from '../project/file/lua-imports.ts';
-import { readSource } from '../project/file/read-text.ts';
+import { readSourceOrEmpty } from '../project/file/read-text.ts';
 import { Project } from '../project/project.ts';
 import { findStaleModules } from '../script-module/generated-module.ts';
-import { type IstanbulFile, withLua } from './istanbul.ts';
+import { type IstanbulFile, mergeLuaCoverage } from './istanbul.ts';
 import { coverageOfFiles, type Warn } from './project-coverage.ts';
 
 /** The part of istanbul-lib-coverage's `CoverageMap` that is used here. */
@@ -32,31 +32,31 @@ export interface RunnerSettings {
   readonly warn: Warn;
 }
 
-const DIRECTORY: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
+const DIRECTORY_VARIABLE: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
 /** Builds often copy the scripts, and a copy would be reported beside its original. */
-const BUILD_OUTPUT = '**/{coverage,dist,build,out}/**';
+const BUILD_OUTPUT_GLOB = '**/{coverage,dist,build,out}/**';
 
 const NO_SCRIPTS_RAN_MESSAGE =
   'no Lua script ran on tidelock, so all of them count as uncovered. Scripts that run on a real Redis server or a mock cannot be measured.';
 
 export class RunnerCoverage {
   readonly #directory: string;
-  readonly #isOwnDirectory: boolean;
+  readonly #ownsDirectory: boolean;
 
   /** Makes every engine in the processes that inherit `environment` write its coverage to a temporary directory. */
   constructor(environment: Record<string, string | undefined>) {
     // Under `tidelock coverage`, share its directory.
-    const given = environment[DIRECTORY] ?? '';
+    const given = environment[DIRECTORY_VARIABLE] ?? '';
     const directory = given === '' ? mkdtempSync(join(tmpdir(), 'tidelock-')) : given;
-    this.#isOwnDirectory = given === '';
-    this.#directory = environment[DIRECTORY] = directory;
-    if (this.#isOwnDirectory)
+    this.#ownsDirectory = given === '';
+    this.#directory = environment[DIRECTORY_VARIABLE] = directory;
+    if (this.#ownsDirectory)
       process.once('exit', () => retryWhileBusy(() => rmSync(directory, { recursive: true, force: true })));
   }
 
   /** Forgets the previous run, in watch mode. */
   reset(): void {
-    if (this.#isOwnDirectory)
+    if (this.#ownsDirectory)
       for (const name of readdirSync(this.#directory)) rmSync(join(this.#directory, name), { force: true });
   }
 
@@ -67,11 +67,11 @@ export class RunnerCoverage {
   addTo(map: CoverageMap, settings: RunnerSettings): void {
     const { root, warn } = settings;
     const nameOf = (path: string): string => relative(root, path).replaceAll('\\', '/');
-    map.filter((path) => !(/\.(?:d\.lua|lua\.d)\.ts$/.test(path) && isGenerated(readSource(path))));
+    map.filter((path) => !(/\.(?:d\.lua|lua\.d)\.ts$/.test(path) && isGenerated(readSourceOrEmpty(path))));
     const listed = map.files().map(nameOf);
     const luaFiles = findLuaFiles(settings);
     const allowed = new Set([...listed, ...luaFiles]);
-    const sources = new Map([...allowed].map((name) => [name, readSource(resolve(root, name))]));
+    const sources = new Map([...allowed].map((name) => [name, readSourceOrEmpty(resolve(root, name))]));
     const project = new Project(sources, root);
     const runs = readdirSync(this.#directory)
       .filter((name) => name.endsWith('.json'))
@@ -82,20 +82,20 @@ export class RunnerCoverage {
       ...map.files().flatMap((path) => luaFilesIn(path, 'all', paths).map(nameOf)),
     ]);
     for (const text of new Set(runs.map(({ source }) => source)))
-      for (const { path } of project.sent(text)) used.add(path);
+      for (const { path } of project.findSourceFiles(text)) used.add(path);
     // Iterating a Set also visits the entries that are added during the loop.
     for (const name of used) for (const part of includedFiles(name, sources.get(name) ?? '')) used.add(part);
     const { files } = coverageOfFiles(
       runs,
       {
-        sent: (text) => project.sent(text),
+        findSourceFiles: (text) => project.findSourceFiles(text),
         scripts: project.scripts,
         luaFiles: project.luaFiles.filter(({ path }) => used.has(path)),
       },
       warn,
     );
     const report = Object.fromEntries(map.files().map((path) => [path, map.fileCoverageFor(path).toJSON()]));
-    const changed = Object.values(withLua(report, files, { root, scripts: project.scripts })).filter(
+    const changed = Object.values(mergeLuaCoverage(report, files, { root, scripts: project.scripts })).filter(
       (file) => file !== report[file.path],
     );
     map.filter((path) => !path.endsWith('.lua') && !changed.some((file) => file.path === path));
@@ -106,6 +106,6 @@ export class RunnerCoverage {
 }
 
 function findLuaFiles({ root, exclude, isIgnored }: RunnerSettings): readonly string[] {
-  const found = findFiles(['**/*.lua'], { root, exclude: [BUILD_OUTPUT, ...exclude] });
+  const found = findFiles(['**/*.lua'], { root, exclude: [BUILD_OUTPUT_GLOB, ...exclude] });
   return found.filter((name) => isIgnored?.(resolve(root, name)) !== true);
 }

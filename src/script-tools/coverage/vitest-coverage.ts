@@ -18,20 +18,23 @@ interface Vitest {
 }
 
 /** One per process, because Vitest restarts in the same process when its configuration changes. */
-const SHARED = Symbol.for('tidelock.vitest-coverage');
+const SHARED_COVERAGE_KEY = Symbol.for('tidelock.vitest-coverage');
 
 /** Does nothing without `--coverage`, or if the plugin of another project has already called it. */
 function addLuaCoverage({ config, logger }: Vitest, environment: Record<string, string | undefined>): void {
-  if (config.coverage.enabled !== true || config.reporters.some((each) => SHARED in Object(each))) return;
-  const coverage = ((globalThis as { [SHARED]?: RunnerCoverage })[SHARED] ??= new RunnerCoverage(
-    environment,
-  ));
+  if (
+    config.coverage.enabled !== true ||
+    config.reporters.some((each) => SHARED_COVERAGE_KEY in Object(each))
+  )
+    return;
+  const coverage = ((globalThis as { [SHARED_COVERAGE_KEY]?: RunnerCoverage })[SHARED_COVERAGE_KEY] ??=
+    new RunnerCoverage(environment));
   // Vitest's patterns match anywhere in a path. Its pattern for virtual modules has a NUL, and would match everything here.
   const exclude = (config.coverage.exclude ?? []).flatMap((each) =>
     /^!|\0/.test(each) ? [] : [each, `**/${each}`],
   );
   config.reporters.push({
-    [SHARED]: true,
+    [SHARED_COVERAGE_KEY]: true,
     onTestRunStart: () => config.coverage.cleanOnRerun !== false && coverage.reset(),
     onCoverage: (map: CoverageMap) =>
       coverage.addTo(map, {

@@ -5,16 +5,16 @@ import { elementsIn, typeOfKey } from './change.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 
 /** Returns the keys that a run has written, each with the last line that did so. */
-export function writtenKeys({ steps }: Run): ReadonlyMap<ByteString, number> {
+export function writtenKeys({ commands }: Run): ReadonlyMap<ByteString, number> {
   return new Map(
-    steps.flatMap(({ isWrite, keys, line }) => (isWrite ? keys.map((key) => [key, line] as const) : [])),
+    commands.flatMap(({ isWrite, keys, line }) => (isWrite ? keys.map((key) => [key, line] as const) : [])),
   );
 }
 
 /** Identifies a key across calls of one script: by its position in KEYS, or else by the line that first uses it. */
-export function roleOf(key: ByteString, call: ReplayableCall, { steps }: Run): string {
+export function keyRoleOf(key: ByteString, call: ReplayableCall, { commands }: Run): string {
   const index = call.keys.indexOf(key);
-  return index >= 0 ? `KEYS[${index + 1}]` : `line ${steps.find(({ keys }) => keys.includes(key))?.line}`;
+  return index >= 0 ? `KEYS[${index + 1}]` : `line ${commands.find(({ keys }) => keys.includes(key))?.line}`;
 }
 
 /** A bulk call may touch thousands of keys. The first ones stand for the rest. */
@@ -22,55 +22,56 @@ const MAX_KEYS = 100;
 
 export class Baseline {
   /** For each script, whether every recorded call left the key in a role with a TTL. */
-  readonly #expires = new Map<string, Map<string, boolean>>();
+  readonly #hasTtlByScriptAndRole = new Map<string, Map<string, boolean>>();
   /** The keys that existed without a TTL, before or after any call. */
-  readonly #persistent = new Set<ByteString>();
+  readonly #persistentKeys = new Set<ByteString>();
   /** The sets of fields with which scripts have created hashes. */
-  readonly #shapes = new Map<string, ReadonlySet<ByteString>>();
+  readonly #createdHashShapes = new Map<string, ReadonlySet<ByteString>>();
 
   /** The sets of fields of all hashes that scripts have used. */
-  readonly #seen = new Map<string, ReadonlySet<ByteString>>();
+  readonly #seenHashShapes = new Map<string, ReadonlySet<ByteString>>();
   /** The names in the commands with which scripts have written to hashes. */
-  readonly #written = new Set<ByteString>();
+  readonly #writtenHashFields = new Set<ByteString>();
 
   /** Learns from a recorded call that has just been replayed on `scratch`. */
   addRun(script: string, call: ReplayableCall, run: Run, scratch: ScratchEngine): void {
-    const roles = this.#expires.get(script) ?? new Map<string, boolean>();
-    this.#expires.set(script, roles);
-    for (const key of [...scratch.touched].slice(0, MAX_KEYS)) {
+    const roles = this.#hasTtlByScriptAndRole.get(script) ?? new Map<string, boolean>();
+    this.#hasTtlByScriptAndRole.set(script, roles);
+    for (const key of [...scratch.touchedKeys].slice(0, MAX_KEYS)) {
       const ttl = scratch.send('PTTL', key);
       if (ttl === -2) continue;
-      const role = roleOf(key, call, run);
+      const role = keyRoleOf(key, call, run);
       roles.set(role, ttl !== -1 && roles.get(role) !== false);
-      if (ttl === -1) this.#persistent.add(key);
-      addShape(this.#seen, key, scratch);
+      if (ttl === -1) this.#persistentKeys.add(key);
+      addShape(this.#seenHashShapes, key, scratch);
     }
-    for (const { isWrite, name, argv } of run.steps)
-      if (isWrite && name.startsWith('h')) for (const word of argv.slice(2)) this.#written.add(word);
+    for (const { isWrite, name, argv } of run.commands)
+      if (isWrite && name.startsWith('h'))
+        for (const word of argv.slice(2)) this.#writtenHashFields.add(word);
     for (const key of [...writtenKeys(run).keys()].slice(0, MAX_KEYS))
-      if (!call.data.some(({ name }) => name === key)) this.addCreated(key, scratch);
+      if (!call.data.some(({ name }) => name === key)) this.addCreatedKey(key, scratch);
   }
 
   /** Learns from a key that a script has just created. */
-  addCreated(key: ByteString, scratch: ScratchEngine): void {
-    addShape(this.#shapes, key, scratch);
+  addCreatedKey(key: ByteString, scratch: ScratchEngine): void {
+    addShape(this.#createdHashShapes, key, scratch);
   }
 
   alwaysExpires(script: string, key: ByteString, role: string): boolean {
-    return this.#expires.get(script)?.get(role) === true && !this.#persistent.has(key);
+    return this.#hasTtlByScriptAndRole.get(script)?.get(role) === true && !this.#persistentKeys.has(key);
   }
 
   /**
    * Whether a hash can plausibly exist without one of its fields. A record whose fields the scripts maintain has
    * invariants that the fuzzer can't know: a token bucket never has a count without a timestamp.
    */
-  mayLack(field: ByteString, fields: readonly ByteString[], source: ByteString): boolean {
-    if (appearsInSource(field, source) && this.#written.has(field)) return false;
+  mayMissField(field: ByteString, fields: readonly ByteString[], source: ByteString): boolean {
+    if (appearsInSource(field, source) && this.#writtenHashFields.has(field)) return false;
     const alike = (shapes: ReadonlyMap<string, ReadonlySet<ByteString>>) =>
       [...shapes.values()].filter((shape) => fields.some((each) => shape.has(each)));
-    if (alike(this.#shapes).some((shape) => shape.has(field))) return false;
+    if (alike(this.#createdHashShapes).some((shape) => shape.has(field))) return false;
     // An optional field may come and go together with another one, such as a rate limit's maximum and its duration.
-    const without = alike(this.#seen).filter((shape) => !shape.has(field));
+    const without = alike(this.#seenHashShapes).filter((shape) => !shape.has(field));
     return (
       without.length === 0 ||
       fields.every((other) => other === field || without.some((shape) => shape.has(other)))

@@ -1,24 +1,31 @@
 /** Lists the changes that are worth trying on a call, from the commands that it ran. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { appearsInSource, type Baseline, fieldsOf, roleOf } from './baseline.ts';
-import { type Change, COLLECTIONS, DAY_MS, elementsIn, timeUnitOf, typeOfKey } from './change.ts';
-import type { Run, ScratchEngine, Step } from './scratch-engine.ts';
+import { appearsInSource, type Baseline, fieldsOf, keyRoleOf } from './baseline.ts';
+import {
+  type Change,
+  COMMANDS_BY_COLLECTION_TYPE,
+  DAY_MS,
+  elementsIn,
+  timeUnitOf,
+  typeOfKey,
+} from './change.ts';
+import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
 
 /** A change, and a name for it that is the same for the equivalent change of another call of the script. */
 export type Candidate = readonly [site: string, change: Change];
 
 /** Above the 7,999 values that `unpack` can return. */
 export const LARGE_SIZE = 10_000;
-const MANY_REPEATS = 100;
+const REPEAT_COUNT = 100;
 /** A call may have thousands of keys, fields or arguments. The first few stand for the rest. */
 const MAX_KEYS = 20;
 const MAX_FIELDS = 12;
 const MAX_ARGS = 16;
 
 /** The last of these has 16 digits. A double holds it exactly, but `tostring` and `cjson` only print 14. */
-const NUMBERS = ['0', '-1', String(LARGE_SIZE), '1000000000000001'];
-const STRINGS = ['', fromText('é😀')];
+const EDGE_CASE_NUMBERS = ['0', '-1', String(LARGE_SIZE), '1000000000000001'];
+const EDGE_CASE_STRINGS = ['', fromText('é😀')];
 
 /** Commands whose reply grows with a collection, although it is a number. */
 const COUNTING_COMMANDS = /^(?:llen|[sz]card|[hx]len|zcount)$/;
@@ -32,10 +39,10 @@ export function* stateChanges(
   scratch: ScratchEngine,
   norms: Baseline,
 ): Iterable<Candidate> {
-  const touched = new Set(run.steps.flatMap(({ keys }) => keys));
+  const touched = new Set(run.commands.flatMap(({ keys }) => keys));
   const present = call.data.filter(({ name }) => touched.has(name)).slice(0, MAX_KEYS);
   for (const { name: key, expiresAtMs } of present) {
-    const role = roleOf(key, call, run);
+    const role = keyRoleOf(key, call, run);
     const type = typeOfKey(scratch, key);
     if (type === 'none') continue;
     if (expiresAtMs !== undefined) {
@@ -44,30 +51,34 @@ export function* stateChanges(
       yield [`expiring ${role}`, { kind: 'expiring', key, ms }];
     }
     yield [`missing ${role}`, { kind: 'missing-key', key }];
-    const reads = run.steps.filter(({ keys }) => keys[0] === key);
+    const reads = run.commands.filter(({ keys }) => keys[0] === key);
     const fields = type === 'hash' ? fieldsOf(key, scratch) : [];
     for (const [field, line] of [...fieldsRead(reads, fields)].slice(0, MAX_FIELDS))
-      if (type === 'zset' || norms.mayLack(field, fields, call.source))
+      if (type === 'zset' || norms.mayMissField(field, fields, call.source))
         yield [`missing ${line} ${field}`, { kind: 'missing-field', key, field }];
     const whole = reads.find(
       ({ name, reply }) =>
         COUNTING_COMMANDS.test(name) || (elementsIn(reply) !== undefined && !FIXED_SIZE_COMMANDS.test(name)),
     );
-    const canGrow = type in COLLECTIONS || (type === 'stream' && scratch.send('XLEN', key) !== 0);
+    const canGrow =
+      type in COMMANDS_BY_COLLECTION_TYPE || (type === 'stream' && scratch.send('XLEN', key) !== 0);
     // A hash with fields that the script names is a record, which doesn't grow.
     if (whole !== undefined && canGrow && !fields.some((field) => appearsInSource(field, call.source)))
       yield [`large ${role} ${whole.line}`, { kind: 'large', key, size: LARGE_SIZE }];
   }
   const readsClock =
-    run.steps.some(({ name }) => name === 'time') ||
+    run.commands.some(({ name }) => name === 'time') ||
     call.args.some((argument) => timeUnitOf(argument, call.nowMs) !== undefined);
   if (readsClock) for (const ms of [1500, DAY_MS, -5000]) yield [`clock ${ms}`, { kind: 'clock', ms }];
-  if (run.steps.some(({ isWrite }) => isWrite))
-    for (const times of [1, MANY_REPEATS]) yield [`repeated ${times}`, { kind: 'repeated', times }];
+  if (run.commands.some(({ isWrite }) => isWrite))
+    for (const times of [1, REPEAT_COUNT]) yield [`repeated ${times}`, { kind: 'repeated', times }];
 }
 
 /** Returns the hash fields and sorted set members that a script has read, each with the line that did so. */
-function fieldsRead(reads: readonly Step[], fields: readonly ByteString[]): ReadonlyMap<ByteString, number> {
+function fieldsRead(
+  reads: readonly ExecutedCommand[],
+  fields: readonly ByteString[],
+): ReadonlyMap<ByteString, number> {
   return new Map(
     reads.flatMap(({ name, argv, reply, line }) => {
       const isScore = name === 'zscore' && reply !== null;
@@ -93,9 +104,9 @@ export function* argumentChanges({ args, nowMs }: ReplayableCall): Iterable<Cand
     // The present time is never 0 or huge. Under fake timers, it may be any date in milliseconds.
     if (timeUnitOf(argument, nowMs) !== undefined || /^1\d{12}$/.test(argument)) continue;
     const values = isNumeric(argument)
-      ? [...NUMBERS, `${Math.trunc(Number(argument))}.5`]
+      ? [...EDGE_CASE_NUMBERS, `${Math.trunc(Number(argument))}.5`]
       : isPlainText(argument)
-        ? STRINGS
+        ? EDGE_CASE_STRINGS
         : [];
     for (const [i, value] of values.entries())
       if (value !== argument)

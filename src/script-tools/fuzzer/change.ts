@@ -76,11 +76,11 @@ export function applyChange(
       scratch.send(typeOfKey(scratch, change.key) === 'hash' ? 'HDEL' : 'ZREM', change.key, change.field);
       break;
     case 'large':
-      grow(scratch, change.key, change.size);
+      growCollection(scratch, change.key, change.size);
       break;
     case 'repeated':
       for (let i = 0; i < change.times; i++)
-        if (scratch.run(call, stepLimit(change, call)).ending.kind === 'stopped') break;
+        if (scratch.run(call, stepLimit(change, call)).outcome.kind === 'stopped') break;
       break;
     case 'argument':
       return { ...call, args: call.args.with(change.index, change.value) };
@@ -89,12 +89,12 @@ export function applyChange(
 }
 
 /** The units in which clients pass the time, in milliseconds: seconds, milliseconds and microseconds. */
-const TIME_UNITS = [1000, 1, 0.001];
+const TIME_UNITS_MS = [1000, 1, 0.001];
 
 /** Returns the unit of an argument that is a Unix time near the call, such as `Date.now()`. */
 export function timeUnitOf(argument: ByteString, nowMs: number): number | undefined {
   if (!/^\d{10,}(?:\.\d+)?$/.test(argument)) return undefined;
-  return TIME_UNITS.find((unitMs) => Math.abs(Number(argument) * unitMs - nowMs) < DAY_MS);
+  return TIME_UNITS_MS.find((unitMs) => Math.abs(Number(argument) * unitMs - nowMs) < DAY_MS);
 }
 
 /** Moves the server's clock, and with it the times that the client passes. */
@@ -117,42 +117,47 @@ export function elementsIn(reply: Reply): readonly Reply[] | undefined {
   return isArrayReply(reply) ? reply : undefined;
 }
 
-interface Collection {
-  readonly count: string;
+interface CollectionCommands {
+  readonly countCommand: string;
   /** The command that returns a member, followed by its score or value. */
-  readonly read: (key: ByteString) => readonly string[];
-  readonly add: string;
-  readonly entry: (member: string, value: string) => readonly string[];
+  readonly readCommand: (key: ByteString) => readonly string[];
+  readonly addCommand: string;
+  readonly entryArgs: (member: string, value: string) => readonly string[];
 }
 
-export const COLLECTIONS: Readonly<Record<string, Collection>> = {
+export const COMMANDS_BY_COLLECTION_TYPE: Readonly<Record<string, CollectionCommands>> = {
   list: {
-    count: 'LLEN',
-    read: (key) => ['LRANGE', key, '0', '0'],
-    add: 'RPUSH',
-    entry: (member) => [member],
+    countCommand: 'LLEN',
+    readCommand: (key) => ['LRANGE', key, '0', '0'],
+    addCommand: 'RPUSH',
+    entryArgs: (member) => [member],
   },
-  set: { count: 'SCARD', read: (key) => ['SMEMBERS', key], add: 'SADD', entry: (member) => [member] },
+  set: {
+    countCommand: 'SCARD',
+    readCommand: (key) => ['SMEMBERS', key],
+    addCommand: 'SADD',
+    entryArgs: (member) => [member],
+  },
   hash: {
-    count: 'HLEN',
-    read: (key) => ['HGETALL', key],
-    add: 'HSET',
-    entry: (field, value) => [field, value],
+    countCommand: 'HLEN',
+    readCommand: (key) => ['HGETALL', key],
+    addCommand: 'HSET',
+    entryArgs: (field, value) => [field, value],
   },
   zset: {
-    count: 'ZCARD',
-    read: (key) => ['ZRANGE', key, '0', '0'],
-    add: 'ZADD',
-    entry: (member, score) => [score, member],
+    countCommand: 'ZCARD',
+    readCommand: (key) => ['ZRANGE', key, '0', '0'],
+    addCommand: 'ZADD',
+    entryArgs: (member, score) => [score, member],
   },
 };
 
 /** Added to the number in a member's copy, so that copies don't collide with small IDs. */
-const FIRST_COPY = 100_000;
-const BATCH = 1000;
+const COPY_ID_OFFSET = 100_000;
+const BATCH_SIZE = 1000;
 
 /** Fills a collection with copies of its first member. Each copy has its own number, so that JSON stays valid. */
-function grow(scratch: ScratchEngine, key: ByteString, size: number): void {
+function growCollection(scratch: ScratchEngine, key: ByteString, size: number): void {
   const type = typeOfKey(scratch, key);
   if (type === 'stream') {
     const [[, fields]] = scratch.send('XRANGE', key, '-', '+', 'COUNT', 1) as unknown as readonly [
@@ -162,17 +167,19 @@ function grow(scratch: ScratchEngine, key: ByteString, size: number): void {
       scratch.send('XADD', key, '*', ...fields);
     return;
   }
-  const { count, read, add, entry } = COLLECTIONS[type] as Collection;
-  const [member = '', value = ''] = elementsIn(scratch.send(...read(key))) as readonly string[];
+  const { countCommand, readCommand, addCommand, entryArgs } = COMMANDS_BY_COLLECTION_TYPE[
+    type
+  ] as CollectionCommands;
+  const [member = '', value = ''] = elementsIn(scratch.send(...readCommand(key))) as readonly string[];
   const second =
     type === 'zset' ? String((scratch.send('ZSCORE', key, member) as { value: number }).value) : value;
   const [, head = `${member}:`, tail = ''] =
     /^(.*?)\d+(\D*)$/s.exec(member.length > 1000 ? '' : member) ?? [];
-  for (let i = scratch.send(count, key) as number; i < size; i += BATCH) {
+  for (let i = scratch.send(countCommand, key) as number; i < size; i += BATCH_SIZE) {
     const copies = Array.from(
-      { length: Math.min(BATCH, size - i) },
-      (_, j) => `${head}${FIRST_COPY + i + j}${tail}`,
+      { length: Math.min(BATCH_SIZE, size - i) },
+      (_, j) => `${head}${COPY_ID_OFFSET + i + j}${tail}`,
     );
-    scratch.send(add, key, ...copies.flatMap((copy) => entry(copy, second)));
+    scratch.send(addCommand, key, ...copies.flatMap((copy) => entryArgs(copy, second)));
   }
 }

@@ -8,7 +8,7 @@ import { Engine } from '../../embedded/engine/engine.ts';
 import { toPlainText } from '../../embedded/engine/plain-reply.ts';
 import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
-import { type ScriptClient, withNumbers } from '../typed-script/call.ts';
+import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
 import { isNumeric, isPlainText } from './candidates.ts';
 import { type Change, DAY_MS, timeUnitOf } from './change.ts';
@@ -21,7 +21,7 @@ type Script<Args extends readonly unknown[]> = ((client: ScriptClient, ...args: 
   readonly files?: readonly FilePart[];
 };
 
-const OPTIONS = optionNames<FuzzScriptOptions<[], unknown>>({
+const OPTION_NAMES = optionNames<FuzzScriptOptions<[], unknown>>({
   args: true,
   setup: true,
   invariant: true,
@@ -35,7 +35,7 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
   script: Script<Args>,
   options: FuzzScriptOptions<Args, Reply>,
 ): Promise<readonly FuzzFinding[]> {
-  checkOptions(options, OPTIONS, { what: 'fuzzScript' });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'fuzzScript' });
   if (typeof script !== 'function' || !Array.isArray(options?.args))
     throw new TypeError(
       "fuzzScript takes a typed script and a call of it, as in fuzzScript(buy, { args: ['stock', 2] })",
@@ -43,14 +43,17 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
   const { invariant, strict = false, ignore = [], runs = 100, seed = 1 } = options;
   const fast = runs > 0 ? await loadFastCheck('fuzzScript') : undefined;
   const settings = new Linters({}, '.');
-  const calls = await record(script, options);
-  const fuzzer = new Fuzzer({ seed, ...(invariant !== undefined && { check: checkerOf(invariant) }) });
+  const calls = await recordCall(script, options);
+  const fuzzer = new Fuzzer({
+    seed,
+    ...(invariant !== undefined && { check: createInvariantCheck(invariant) }),
+  });
   try {
-    if (!calls.every((call) => fuzzer.add(call)) || calls.length === 0)
+    if (!calls.every((call) => fuzzer.addSeed(call)) || calls.length === 0)
       throw new Error(
         'fuzzScript could not replay the call: pass a typed script, and a call of it that succeeds',
       );
-    for (const trial of fuzzer.plan()) fuzzer.try(trial);
+    for (const trial of fuzzer.planTrials()) fuzzer.runTrial(trial);
     if (fast !== undefined)
       for (const each of fuzzer.seeds) searchRandomly(fuzzer, each, { fast, runs, seed });
     const findings = fuzzer.cases
@@ -59,7 +62,7 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
           !ignore.includes(rule) && !isIgnored(toText(seed.call.source), rule, line),
       )
       .map((found) => toFinding(fuzzer.shrink(found), locateLine(found.fault.line, script.files ?? [])))
-      .filter(({ file, rule }) => !settings.isOff(file, rule));
+      .filter(({ file, rule }) => !settings.isRuleOff(file, rule));
     const failing = findings.filter(({ severity }) => strict || severity === 'error');
     if (failing.length === 0) return findings;
     throw Object.assign(new Error(`${failing.map(formatFinding).join('\n\n')}\n\nSeed: ${seed}`), {
@@ -70,7 +73,7 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
   }
 }
 
-async function record<Args extends readonly unknown[]>(
+async function recordCall<Args extends readonly unknown[]>(
   script: Script<Args>,
   { setup, args }: Pick<FuzzScriptOptions<Args, unknown>, 'setup' | 'args'>,
 ): Promise<readonly RecordedCall[]> {
@@ -93,16 +96,16 @@ async function record<Args extends readonly unknown[]>(
   }
 }
 
-function checkerOf<Reply>(
+function createInvariantCheck<Reply>(
   invariant: NonNullable<FuzzScriptOptions<[], Reply>['invariant']>,
 ): NonNullable<FuzzerOptions['check']> {
-  return ({ args }, { reply, line, ending }, { engine }) => {
-    if (ending.kind !== 'returned' || reply instanceof ErrorReply) return undefined;
+  return ({ args }, { reply, line, outcome }, { engine }) => {
+    if (outcome.kind !== 'returned' || reply instanceof ErrorReply) return undefined;
     let verdict: unknown;
     try {
       verdict = invariant({
         redis: engine,
-        reply: withNumbers(toPlainText(reply)) as Reply,
+        reply: bigintsToNumbers(toPlainText(reply)) as Reply,
         argv: args.map(toText),
       });
     } catch (error) {
@@ -147,5 +150,5 @@ function searchRandomly(
       ?.every(({ rule, line }) => known.some((each) => each.rule === rule && each.line === line)) ?? true;
   const [change] =
     fast.check(fast.property(changes, findsNothingNew), { numRuns: runs, seed }).counterexample ?? [];
-  if (change !== undefined) fuzzer.try({ seed: recorded, change });
+  if (change !== undefined) fuzzer.runTrial({ seed: recorded, change });
 }

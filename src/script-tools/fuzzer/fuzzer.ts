@@ -4,9 +4,16 @@
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
-import { Baseline, roleOf, writtenKeys } from './baseline.ts';
+import { Baseline, keyRoleOf, writtenKeys } from './baseline.ts';
 import { argumentChanges, type Candidate, stateChanges } from './candidates.ts';
-import { applyChange, type Change, COLLECTIONS, elementsIn, stepLimit, typeOfKey } from './change.ts';
+import {
+  applyChange,
+  type Change,
+  COMMANDS_BY_COLLECTION_TYPE,
+  elementsIn,
+  stepLimit,
+  typeOfKey,
+} from './change.ts';
 import { type Expectations, type Fault, findFaults } from './oracle.ts';
 import { type Run, ScratchEngine } from './scratch-engine.ts';
 import { formatDuration, quote } from './text.ts';
@@ -21,7 +28,7 @@ export interface Seed {
   readonly script: string;
   readonly call: RecordedCall;
   /** The call with only the keys that it uses, which is much faster to load. */
-  readonly lean: RecordedCall;
+  readonly minimalCall: RecordedCall;
   readonly run: Run;
   readonly faults: readonly Fault[];
 }
@@ -31,14 +38,14 @@ export interface Trial {
   readonly change: Change;
 }
 
-export interface Case extends Trial {
+export interface FailingCase extends Trial {
   readonly fault: Fault;
 }
 
 /** A shrunk case. */
-export interface Reproduction extends Case {
+export interface Reproduction extends FailingCase {
   /** The call that shows the fault, with the change applied. */
-  readonly changed: ReplayableCall;
+  readonly changedCall: ReplayableCall;
   readonly leftBehind: readonly string[];
 }
 
@@ -52,19 +59,19 @@ export interface FuzzerOptions {
 const TRIES_PER_SITE = 8;
 const TRIES_PER_SLOW_SITE = 2;
 /** A fault that this many added members already cause is due to their made-up contents, not to the collection's size. */
-const FEW_MEMBERS = 20;
-const MAX_LEFT_BEHIND = 5;
+const SMALL_COLLECTION_SIZE = 20;
+const MAX_LEFT_BEHIND_KEYS = 5;
 
-const idOf = ({ rule, line }: Fault): string => `${rule} ${rule === 'endless-loop' ? '' : line}`;
+const faultIdOf = ({ rule, line }: Fault): string => `${rule} ${rule === 'endless-loop' ? '' : line}`;
 
-export const isWarning = ({ change, fault }: Case): boolean =>
+export const isWarning = ({ change, fault }: FailingCase): boolean =>
   change.kind === 'argument' && fault.rule !== 'invariant';
 
 export class Fuzzer {
   readonly #options: FuzzerOptions;
   readonly #engines = new Map<ReplayableCall['compat'], ScratchEngine>();
   readonly #baseline = new Baseline();
-  readonly #cases = new Map<string, Case>();
+  readonly #cases = new Map<string, FailingCase>();
   readonly seeds: Seed[] = [];
 
   constructor(options: FuzzerOptions) {
@@ -72,39 +79,42 @@ export class Fuzzer {
   }
 
   /** Replays a call unchanged. Returns false if it fails even so, as in a test of error handling. */
-  add(call: RecordedCall): boolean {
+  addSeed(call: RecordedCall): boolean {
     const scratch = this.#scratchFor(call);
     const script = scriptIdOf(call);
     scratch.load(call);
     const run = scratch.run(call, stepLimit({ kind: 'none' }, call));
-    if (run.ending.kind !== 'returned' && run.ending.kind !== 'raised') return false;
+    if (run.outcome.kind !== 'returned' && run.outcome.kind !== 'raised') return false;
     const faults = this.#check(call, run, { mustExpire: () => false, mayRound: false });
-    const lean = { ...call, data: usedKeys(call.data, run, scratch) };
-    const seed = { script, call, lean, run, faults };
+    const minimalCall = { ...call, data: usedKeys(call.data, run, scratch) };
+    const seed = { script, call, minimalCall, run, faults };
     this.seeds.push(seed);
     this.#baseline.addRun(script, call, run, scratch);
     // A test sees its own reply, but rarely notices a spoiled number.
     for (const fault of faults)
       if (fault.rule === 'bad-number' || fault.rule === 'invariant')
-        this.#keep({ seed, change: { kind: 'none' }, fault });
+        this.#recordCase({ seed, change: { kind: 'none' }, fault });
     // Learn which fields the script gives a hash that it creates, even if no test has made it create one.
     for (const key of [...writtenKeys(run).keys()]
       .filter((key) => typeOfKey(scratch, key) === 'hash')
       .slice(0, 2)) {
       if (!call.data.some(({ name }) => name === key)) continue;
       const change = { kind: 'missing-key', key } as const;
-      if (scratch.run(applyChange(scratch, lean, change), stepLimit(change, call)).ending.kind === 'returned')
-        this.#baseline.addCreated(key, scratch);
+      if (
+        scratch.run(applyChange(scratch, minimalCall, change), stepLimit(change, call)).outcome.kind ===
+        'returned'
+      )
+        this.#baseline.addCreatedKey(key, scratch);
     }
     return true;
   }
 
   /** Lists the trials for all added calls. Each change is tried once on every script before any is tried again. */
-  plan(): readonly Trial[] {
+  planTrials(): readonly Trial[] {
     const tries = new Map<string, Map<string, number>>();
     const ranked: (readonly [rank: number, trial: Trial])[] = [];
-    for (const seed of [...this.seeds, ...this.#followUps()]) {
-      const { script, lean: call, run } = seed;
+    for (const seed of [...this.seeds, ...this.#createFollowUpSeeds()]) {
+      const { script, minimalCall: call, run } = seed;
       const scratch = this.#scratchFor(call);
       scratch.load(call);
       const counts = tries.get(script) ?? new Map<string, number>();
@@ -124,28 +134,30 @@ export class Fuzzer {
   }
 
   /** If tests only call a script on missing keys, there is nothing to change. So also start from what it leaves behind. */
-  #followUps(): readonly Seed[] {
-    const done = new Set(this.seeds.filter(({ lean }) => lean.data.length > 0).map(({ script }) => script));
+  #createFollowUpSeeds(): readonly Seed[] {
+    const done = new Set(
+      this.seeds.filter(({ minimalCall }) => minimalCall.data.length > 0).map(({ script }) => script),
+    );
     return this.seeds.flatMap(({ script, call: first }) => {
       if (done.has(script)) return [];
       const scratch = this.#scratchFor(first);
       const change = { kind: 'repeated', times: 1 } as const;
       applyChange(scratch, first, change);
-      const call = { ...first, data: scratch.data() };
+      const call = { ...first, data: scratch.copyAllKeys() };
       const run = scratch.run(call, stepLimit(change, call));
-      const lean = { ...call, data: usedKeys(call.data, run, scratch) };
+      const minimalCall = { ...call, data: usedKeys(call.data, run, scratch) };
       // A fault in the second call is found by repeating the first, and would hide those of other changes.
       const mustExpire = (key: ByteString): boolean =>
-        this.#baseline.alwaysExpires(script, key, roleOf(key, call, run));
-      if (lean.data.length === 0 || this.#check(call, run, { mustExpire, mayRound: false }).length > 0)
+        this.#baseline.alwaysExpires(script, key, keyRoleOf(key, call, run));
+      if (minimalCall.data.length === 0 || this.#check(call, run, { mustExpire, mayRound: false }).length > 0)
         return [];
       done.add(script);
-      return [{ script, call, lean, run, faults: [] }];
+      return [{ script, call, minimalCall, run, faults: [] }];
     });
   }
 
   /** Runs a trial, and keeps the cases that it finds. Returns false if it had to be skipped. */
-  try(trial: Trial): boolean {
+  runTrial(trial: Trial): boolean {
     const { seed, change } = trial;
     const faults = this.faultsOf(trial);
     if (faults === undefined) return false;
@@ -154,20 +166,21 @@ export class Fuzzer {
       change.kind === 'large'
         ? this.faultsOf({
             seed,
-            change: { ...change, size: this.#sizeOf(seed.lean, change.key) + FEW_MEMBERS },
+            change: { ...change, size: this.#sizeOf(seed.minimalCall, change.key) + SMALL_COLLECTION_SIZE },
           })
         : [];
     for (const fault of faults)
-      if (!excused?.some((each) => idOf(each) === idOf(fault))) this.#keep({ seed, change, fault });
+      if (!excused?.some((each) => faultIdOf(each) === faultIdOf(fault)))
+        this.#recordCase({ seed, change, fault });
     return true;
   }
 
   /** Returns the faults that a change causes, or undefined if the changed call uses a key that wasn't recorded. */
   faultsOf({ seed, change }: Trial): readonly Fault[] | undefined {
     const scratch = this.#scratchFor(seed.call);
-    let call = applyChange(scratch, seed.lean, change);
+    let call = applyChange(scratch, seed.minimalCall, change);
     let run = scratch.run(call, stepLimit(change, call));
-    if (usedKeys(seed.call.data, run, scratch).some((key) => !seed.lean.data.includes(key))) {
+    if (usedKeys(seed.call.data, run, scratch).some((key) => !seed.minimalCall.data.includes(key))) {
       call = applyChange(scratch, seed.call, change);
       run = scratch.run(call, stepLimit(change, call));
     }
@@ -176,41 +189,41 @@ export class Fuzzer {
     if (
       knownKeys !== undefined &&
       change.kind !== 'large' &&
-      [...scratch.touched].some((key) => !knownKeys.includes(key))
+      [...scratch.touchedKeys].some((key) => !knownKeys.includes(key))
     )
       return undefined;
     const mustExpire = (key: ByteString): boolean =>
-      this.#baseline.alwaysExpires(seed.script, key, roleOf(key, call, run));
+      this.#baseline.alwaysExpires(seed.script, key, keyRoleOf(key, call, run));
     return this.#check(call, run, { mustExpire, mayRound: change.kind === 'argument' }).filter(
-      (fault) => !seed.faults.some((known) => idOf(known) === idOf(fault)),
+      (fault) => !seed.faults.some((known) => faultIdOf(known) === faultIdOf(fault)),
     );
   }
 
-  get cases(): readonly Case[] {
+  get cases(): readonly FailingCase[] {
     return [...this.#cases.values()];
   }
 
   /** Finds the smallest change of the same kind that causes a fault, and drops the keys that the call doesn't use. */
-  shrink(found: Case): Reproduction {
+  shrink(found: FailingCase): Reproduction {
     const { seed } = found;
     const faultWith = (change: Change): Fault | undefined =>
-      this.faultsOf({ seed, change })?.find((each) => idOf(each) === idOf(found.fault));
+      this.faultsOf({ seed, change })?.find((each) => faultIdOf(each) === faultIdOf(found.fault));
     let { change } = found;
     if (found.fault.rule !== 'endless-loop')
       change = shrinkChange(change, (each) => faultWith(each) !== undefined);
     const fault = (change === found.change ? undefined : faultWith(change)) ?? found.fault;
     const scratch = this.#scratchFor(seed.call);
     const call = applyChange(scratch, seed.call, change);
-    const before = scratch.data();
+    const before = scratch.copyAllKeys();
     const run = scratch.run(call, stepLimit(change, call));
     const left = [...writtenKeys(run).keys()].filter(
       (key) =>
-        JSON.stringify(scratch.stored(key)) !== JSON.stringify(before.find(({ name }) => name === key)),
+        JSON.stringify(scratch.copyKey(key)) !== JSON.stringify(before.find(({ name }) => name === key)),
     );
-    const leftBehind = left.slice(0, MAX_LEFT_BEHIND).map((key) => describeKey(key, scratch));
-    if (left.length > MAX_LEFT_BEHIND) leftBehind.push(`and ${left.length - MAX_LEFT_BEHIND} more`);
+    const leftBehind = left.slice(0, MAX_LEFT_BEHIND_KEYS).map((key) => describeKey(key, scratch));
+    if (left.length > MAX_LEFT_BEHIND_KEYS) leftBehind.push(`and ${left.length - MAX_LEFT_BEHIND_KEYS} more`);
     const data = usedKeys(before, run, scratch);
-    return { seed, change, fault, leftBehind, changed: { ...call, data } };
+    return { seed, change, fault, leftBehind, changedCall: { ...call, data } };
   }
 
   close(): void {
@@ -225,8 +238,8 @@ export class Fuzzer {
   }
 
   /** Keeps the first case for a line and rule, unless a later one is an error and the first only a warning. */
-  #keep(found: Case): void {
-    const id = `${idOf(found.fault)} ${found.seed.script}`;
+  #recordCase(found: FailingCase): void {
+    const id = `${faultIdOf(found.fault)} ${found.seed.script}`;
     const known = this.#cases.get(id);
     if (known === undefined || (isWarning(known) && !isWarning(found))) this.#cases.set(id, found);
   }
@@ -234,7 +247,10 @@ export class Fuzzer {
   #sizeOf(call: ReplayableCall, key: ByteString): number {
     const scratch = this.#scratchFor(call);
     scratch.load(call);
-    return scratch.send(COLLECTIONS[typeOfKey(scratch, key)]?.count ?? 'XLEN', key) as number;
+    return scratch.send(
+      COMMANDS_BY_COLLECTION_TYPE[typeOfKey(scratch, key)]?.countCommand ?? 'XLEN',
+      key,
+    ) as number;
   }
 
   #scratchFor({ compat }: ReplayableCall): ScratchEngine {
@@ -247,11 +263,11 @@ export class Fuzzer {
 /** Returns the keys that the scripts on `scratch` have used: all of them, if a run has searched the keyspace. */
 function usedKeys(
   data: readonly StoredKey[],
-  { steps }: Run,
-  { touched }: ScratchEngine,
+  { commands }: Run,
+  { touchedKeys }: ScratchEngine,
 ): readonly StoredKey[] {
-  const searches = steps.some(({ name }) => /^(?:keys|scan|sort|randomkey|dbsize)/.test(name));
-  return searches ? data : data.filter(({ name }) => touched.has(name));
+  const searches = commands.some(({ name }) => /^(?:keys|scan|sort|randomkey|dbsize)/.test(name));
+  return searches ? data : data.filter(({ name }) => touchedKeys.has(name));
 }
 
 /** Bisects the count or duration of a change, or its size in thousands. */
@@ -281,7 +297,7 @@ function describeKey(key: ByteString, scratch: ScratchEngine): string {
 
 function describeValue(key: ByteString, type: string, scratch: ScratchEngine): string {
   if (type === 'string') return quote(scratch.send('GET', key) as ByteString);
-  const size = scratch.send(COLLECTIONS[type]?.count ?? 'XLEN', key);
+  const size = scratch.send(COMMANDS_BY_COLLECTION_TYPE[type]?.countCommand ?? 'XLEN', key);
   if (type !== 'hash' || (size as number) > 4)
     return typeof size === 'number' ? `a ${type} of ${size.toLocaleString('en')}` : `a ${type}`;
   const words = elementsIn(scratch.send('HGETALL', key)) as readonly ByteString[];

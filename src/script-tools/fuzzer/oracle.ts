@@ -6,7 +6,7 @@ import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import { writtenKeys } from './baseline.ts';
 import { elementsIn } from './change.ts';
 import type { FuzzRule } from './finding.ts';
-import type { Run, ScratchEngine, Step } from './scratch-engine.ts';
+import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
 import { quote } from './text.ts';
 
 export interface Fault {
@@ -31,17 +31,17 @@ export function findFaults(
   run: Run,
   { scratch, mustExpire, mayRound }: Expectations & { readonly scratch: ScratchEngine },
 ): readonly Fault[] {
-  const { ending, line } = run;
-  if (ending.kind === 'refused') return [];
-  if (ending.kind === 'stopped') return [{ rule: 'endless-loop', line, message: "the script doesn't end" }];
-  if (ending.kind === 'failed')
-    return [{ rule: 'runtime-error', line, message: describeFailure(run, ending.error.value) }];
+  const { outcome, line } = run;
+  if (outcome.kind === 'refused') return [];
+  if (outcome.kind === 'stopped') return [{ rule: 'endless-loop', line, message: "the script doesn't end" }];
+  if (outcome.kind === 'failed')
+    return [{ rule: 'runtime-error', line, message: describeFailure(run, outcome.error.value) }];
   const faults: Fault[] = [];
   for (const [key, line] of [...writtenKeys(run)].slice(0, MAX_CHECKED_KEYS))
     if (scratch.send('PTTL', key) === -1 && mustExpire(key))
       faults.push({ rule: 'lost-expiry', line, message: `${quote(key)} is left without a TTL` });
   const numbers = new NumberCheck(call, run, mayRound);
-  for (const step of run.steps) {
+  for (const step of run.commands) {
     const number = step.isWrite ? numbers.findIn(storedArguments(step)) : undefined;
     if (number !== undefined)
       faults.push({
@@ -50,22 +50,22 @@ export function findFaults(
         message: `${step.name.toUpperCase()} stores ${number}`,
       });
   }
-  if (ending.kind === 'returned' && !(run.reply instanceof ErrorReply))
-    faults.push(...checkReply(ending.value, numbers).map((fault) => ({ ...fault, line })));
+  if (outcome.kind === 'returned' && !(run.reply instanceof ErrorReply))
+    faults.push(...checkReply(outcome.value, numbers).map((fault) => ({ ...fault, line })));
   return faults;
 }
 
-function describeFailure({ steps }: Run, value: LuaValue): string {
+function describeFailure({ commands }: Run, value: LuaValue): string {
   const text = String(value instanceof LuaTable ? value.get('err') : value);
   const message = toText(bytes(text)).replace(/^user_\w+:\d+: /, '');
-  const last = steps.at(-1);
+  const last = commands.at(-1);
   if (!(last?.reply instanceof ErrorReply) || last.reply.text !== text) return message.replace(/^ERR /, '');
   const [name = '', ...words] = last.argv;
   return `${[name.toUpperCase(), ...words.slice(0, 6).map(quote), ...(words.length > 6 ? ['…'] : [])].join(' ')}: ${message}`;
 }
 
 /** Returns the arguments that a write command stores as text. Scores, ranges and increments may have any form. */
-function storedArguments({ name, argv }: Step): readonly ByteString[] {
+function storedArguments({ name, argv }: ExecutedCommand): readonly ByteString[] {
   if (name === 'zadd') return argv.slice(2).filter((_, i, all) => (all.length - i) % 2 === 1);
   return /^(?:z|h?incrbyfloat|geo)/.test(name) ? [] : argv.slice(1);
 }
@@ -79,10 +79,10 @@ class NumberCheck {
   readonly #mayRound: boolean;
   #inputs: string | undefined;
 
-  constructor({ source, keys, args }: ReplayableCall, { steps }: Run, mayRound: boolean) {
+  constructor({ source, keys, args }: ReplayableCall, { commands }: Run, mayRound: boolean) {
     this.#mayRound = mayRound;
     this.#readInputs = () =>
-      [source.match(/(['"]).*?\1/g), keys, args, steps.flatMap(({ reply }) => stringsIn(reply))]
+      [source.match(/(['"]).*?\1/g), keys, args, commands.flatMap(({ reply }) => stringsIn(reply))]
         .flat()
         .join('\n');
   }

@@ -5,22 +5,22 @@ import { ManualWorld } from '../../base/world.ts';
 import type { Command } from '../../embedded/core/command/command.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import {
+  dumpKey,
+  isWriteCommand,
   type ReplayableCall,
   type StoredKey,
-  store,
-  writes,
 } from '../../embedded/engine/script/call-recorder.ts';
 import { luaScriptRunner } from '../../embedded/engine/script/lua-script-runner.ts';
-import { synchronousSession } from '../../embedded/engine/synchronous-session.ts';
+import { createSynchronousSession } from '../../embedded/engine/synchronous-session.ts';
 import type { Database } from '../../embedded/keyspace/database.ts';
 import { keysOf } from '../../embedded/portable/triggered-rules.ts';
-import { withCall } from '../../embedded/scripting/host.ts';
-import type { Point, Probe } from '../../vm/code/probe.ts';
+import { withCallOverride } from '../../embedded/scripting/host.ts';
+import type { Probe, ProbePoint } from '../../vm/code/probe.ts';
 import { OP, opOf } from '../../vm/code/proto.ts';
 import { LuaError, type LuaFunction, type LuaValue, type LuaVm } from '../../vm/index.ts';
 
 /** A command that a script ran. */
-export interface Step {
+export interface ExecutedCommand {
   readonly line: number;
   /** The command's name, in lower case. */
   readonly name: string;
@@ -40,15 +40,15 @@ export type RunOutcome =
   | { readonly kind: 'refused' };
 
 export interface Run {
-  readonly steps: readonly Step[];
-  readonly ending: RunOutcome;
+  readonly commands: readonly ExecutedCommand[];
+  readonly outcome: RunOutcome;
   /** The line at which the script returned or failed. */
   readonly line: number;
   readonly reply: Reply;
 }
 
 /** Only this many commands of a run are kept, because an endless loop may send millions. */
-const MAX_KEPT_STEPS = 50_000;
+const MAX_KEPT_COMMANDS = 50_000;
 
 /** A world whose clock can be set to any time, and whose timers never fire. */
 class ScratchWorld extends ManualWorld {
@@ -75,36 +75,38 @@ class ScratchWorld extends ManualWorld {
 
 /** Keeps the line that is running. It is set again before a call or a return, whose operands may have run other lines. */
 class LineProbe implements Probe {
-  readonly cell = new Int32Array(1);
+  readonly currentLine = new Int32Array(1);
 
-  before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
+  before({ proto: { chunk, lines, code }, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
     const op = opOf(code[pc] as number);
-    const isMarked = isBeginning || op === OP.CALL || op === OP.TAILCALL || op === OP.RETURN;
-    return isMarked && chunk.name.startsWith('@user_') ? `${name(this.cell)}[0]=${lines[pc]};` : '';
+    const isMarked = startsLineOrBlock || op === OP.CALL || op === OP.TAILCALL || op === OP.RETURN;
+    return isMarked && chunk.name.startsWith('@user_')
+      ? `${bindValue(this.currentLine)}[0]=${lines[pc]};`
+      : '';
   }
 }
 
 export class ScratchEngine {
   readonly engine: Engine;
   /** The keys that scripts have used since the last `load`. */
-  readonly touched = new Set<ByteString>();
+  readonly touchedKeys = new Set<ByteString>();
   readonly #world = new ScratchWorld();
   readonly #probe = new LineProbe();
   readonly #session;
   readonly #seed: number;
   /** The errors that scripts have raised on purpose. */
-  readonly #raised = new WeakSet<object>();
+  readonly #raisedErrors = new WeakSet<object>();
   #library: ByteString | undefined;
   #call: ReplayableCall | undefined;
-  #steps: Step[] = [];
-  #ending: RunOutcome = { kind: 'refused' };
+  #commands: ExecutedCommand[] = [];
+  #outcome: RunOutcome = { kind: 'refused' };
 
   /** @param seed seeds commands such as SPOP */
   constructor(compat: ReplayableCall['compat'], seed: number) {
     this.#seed = seed;
     this.engine = new Engine({ world: this.#world, ...(compat !== undefined && { compat }) });
     const { core } = this.engine;
-    this.#session = synchronousSession(core);
+    this.#session = createSynchronousSession(core);
     core.scripts.make = () =>
       luaScriptRunner(core, {
         acceptsKeyLocking: () => true,
@@ -114,15 +116,16 @@ export class ScratchEngine {
           return undefined;
         },
         aroundHost: (host) =>
-          withCall(host, (argv, resp, known) => {
+          withCallOverride(host, (argv, resp, known) => {
             const reply = host.call(argv, resp, known);
-            this.#addStep(core.commands.find(argv[0] as ByteString), argv, reply);
+            this.#recordCommand(core.commands.find(argv[0] as ByteString), argv, reply);
             return reply;
           }),
         onEnd: (outcome, isStopped) => {
-          if (!(outcome instanceof LuaError)) this.#ending = { kind: 'returned', value: outcome };
-          else if (isStopped) this.#ending = { kind: 'stopped' };
-          else this.#ending = { kind: this.#raised.has(outcome) ? 'raised' : 'failed', error: outcome };
+          if (!(outcome instanceof LuaError)) this.#outcome = { kind: 'returned', value: outcome };
+          else if (isStopped) this.#outcome = { kind: 'stopped' };
+          else
+            this.#outcome = { kind: this.#raisedErrors.has(outcome) ? 'raised' : 'failed', error: outcome };
         },
       });
   }
@@ -140,7 +143,7 @@ export class ScratchEngine {
   /** Replaces the data and the time with those of a call. */
   load({ data, nowMs, source, functionName }: ReplayableCall): void {
     this.#world.reset(nowMs, this.#seed);
-    this.touched.clear();
+    this.touchedKeys.clear();
     this.send('FLUSHALL');
     if (functionName !== undefined && source !== this.#library) {
       this.send('FUNCTION', 'FLUSH');
@@ -158,25 +161,26 @@ export class ScratchEngine {
   run(call: ReplayableCall, maxSteps: number): Run {
     const { source, functionName, keys, args } = call;
     this.#call = call;
-    this.#steps = [];
-    this.#ending = { kind: 'refused' };
+    this.#commands = [];
+    this.#outcome = { kind: 'refused' };
     this.#session.terms = { maySuspend: false, limits: { maxSteps } };
     const head = functionName === undefined ? ['EVAL', source] : ['FCALL', functionName];
     const reply = this.send(...head, keys.length, ...keys, ...args);
-    const ending = this.#ending as RunOutcome;
+    const outcome = this.#outcome as RunOutcome;
     const line =
-      ('error' in ending ? ending.error.position?.line : undefined) ?? (this.#probe.cell[0] as number);
-    return { steps: this.#steps, ending, line, reply };
+      ('error' in outcome ? outcome.error.position?.line : undefined) ??
+      (this.#probe.currentLine[0] as number);
+    return { commands: this.#commands, outcome, line, reply };
   }
 
   /** Returns a copy of a key, or undefined if it doesn't exist. */
-  stored(name: ByteString): StoredKey | undefined {
-    return this.send('EXISTS', name) === 1 ? store(this.engine.core, this.#db, name) : undefined;
+  copyKey(name: ByteString): StoredKey | undefined {
+    return this.send('EXISTS', name) === 1 ? dumpKey(this.engine.core, this.#db, name) : undefined;
   }
 
   /** Returns a copy of all keys. */
-  data(): readonly StoredKey[] {
-    return this.#db.keys(() => true).flatMap((name) => this.stored(name) ?? []);
+  copyAllKeys(): readonly StoredKey[] {
+    return this.#db.keys(() => true).flatMap((name) => this.copyKey(name) ?? []);
   }
 
   close(): void {
@@ -191,19 +195,19 @@ export class ScratchEngine {
         // These two don't throw their error, but return it for the VM to raise.
         const result = original(...args);
         const { error } = (result ?? {}) as { readonly error?: unknown };
-        if (error instanceof LuaError) this.#raised.add(error);
+        if (error instanceof LuaError) this.#raisedErrors.add(error);
         return result;
       };
       vm.registerGlobals({ [name]: marking });
     }
   }
 
-  #addStep(command: Command | undefined, argv: readonly ByteString[], reply: Reply): void {
+  #recordCommand(command: Command | undefined, argv: readonly ByteString[], reply: Reply): void {
     const keys = keysOf(command, argv);
-    for (const key of keys) this.touched.add(key);
-    if (this.#steps.length >= MAX_KEPT_STEPS) return;
-    const isWrite = writes(command, argv) && !(reply instanceof ErrorReply);
-    const line = this.#probe.cell[0] as number;
-    this.#steps.push({ line, name: command?.name ?? '', argv, keys, isWrite, reply });
+    for (const key of keys) this.touchedKeys.add(key);
+    if (this.#commands.length >= MAX_KEPT_COMMANDS) return;
+    const isWrite = isWriteCommand(command, argv) && !(reply instanceof ErrorReply);
+    const line = this.#probe.currentLine[0] as number;
+    this.#commands.push({ line, name: command?.name ?? '', argv, keys, isWrite, reply });
   }
 }

@@ -12,7 +12,7 @@ import type { LineIndex } from './diagnostic/position.ts';
 import { RULES } from './rule-table.ts';
 import type { CommentSpan } from './syntax/token-list.ts';
 
-const DIRECTIVE =
+const DIRECTIVE_PATTERN =
   /(?:--(?:\[=*\[)?|\/\/|\/\*|#)[ \t]*tidelock:[ \t]*(ignore-file|ignore|globals)\b([^\r\n]*)/g;
 
 /** The same comments and settings silence `tidelock fuzz`. These are its rules that the linter doesn't have. */
@@ -26,15 +26,15 @@ export interface Directives {
 }
 
 /** The rules that an `ignore` comment names, or undefined for all rules. */
-type Rules = ReadonlySet<string> | undefined;
+type IgnoredRules = ReadonlySet<string> | undefined;
 
 export function readDirectives(comments: readonly CommentSpan[], places: LineIndex): Directives {
   const globals: string[] = [];
-  const inFile: Rules[] = [];
-  const byLine = new Map<number, Rules[]>();
+  const inFile: IgnoredRules[] = [];
+  const byLine = new Map<number, IgnoredRules[]>();
   const unknown: { at: number; name: string }[] = [];
   for (const { text, start } of comments) {
-    for (const { index, 1: kind, 2: rest = '' } of text.matchAll(DIRECTIVE)) {
+    for (const { index, 1: kind, 2: rest = '' } of text.matchAll(DIRECTIVE_PATTERN)) {
       const at = start + index;
       // Drop everything after a second `--` (the author's explanation) or after the end of a block comment.
       const words = rest.split(/--|\]\]|\*\//)[0]?.match(/[\w-]+/g) ?? [];
@@ -47,12 +47,12 @@ export function readDirectives(comments: readonly CommentSpan[], places: LineInd
       const rules = words.length === 0 ? undefined : new Set(words);
       if (kind === 'ignore-file') inFile.push(rules);
       else {
-        const line = places.of(at).line + (places.isFirst(at) ? 1 : 0);
+        const line = places.positionOf(at).line + (places.isFirstOnLine(at) ? 1 : 0);
         byLine.set(line, [...(byLine.get(line) ?? []), rules]);
       }
     }
   }
-  const matches = (rules: readonly Rules[], rule: string): boolean =>
+  const matches = (rules: readonly IgnoredRules[], rule: string): boolean =>
     rules.some((each) => each === undefined || each.has(rule));
   return {
     globals,

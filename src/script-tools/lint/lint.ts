@@ -4,13 +4,13 @@ import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { hasShebang, isLibrary } from '../../embedded/scripting/shebang.ts';
 import { findCallbacks } from './analysis/callback.ts';
 import { CallFollower } from './analysis/follow-calls.ts';
-import { Portability } from './analysis/portability.ts';
+import { PortabilityCheck } from './analysis/portability.ts';
 import { StatementAnalyzer } from './analysis/statement.ts';
 import { checkTree } from './analysis/tree-check.ts';
 import { type Directives, readDirectives } from './comment.ts';
 import { type Fix, mapFix } from './diagnostic/fix.ts';
 import { type LineAndColumn, LineIndex } from './diagnostic/position.ts';
-import type { Details, Report, RuleName, Severity } from './diagnostic/rule.ts';
+import type { DiagnosticDetails, Report, RuleName, Severity } from './diagnostic/rule.ts';
 import { parseTargets, type Target, type Targets } from './diagnostic/target.ts';
 import { checkByteOrderMark, stripByteOrderMark } from './rule/byte-order-mark.ts';
 import { checkFirstLine } from './rule/first-line.ts';
@@ -24,7 +24,7 @@ import { makeSandboxes, type Sandboxes } from './sandbox/globals.ts';
 import { parseChunk } from './syntax/parser.ts';
 import { ParseError, readTokens } from './syntax/token-list.ts';
 import type { Chunk } from './syntax/tree.ts';
-import type { Frame, Settings } from './value/frame.ts';
+import type { AnalysisSettings, Frame } from './value/frame.ts';
 
 /** A diagnostic: one problem that the linter found in a script. */
 export interface Finding {
@@ -43,7 +43,7 @@ export interface Finding {
 }
 
 /** A `Finding` plus the machine-readable details that other parts of tidelock need. */
-export interface Diagnostic extends Finding, Omit<Details, 'fix'> {
+export interface Diagnostic extends Finding, Omit<DiagnosticDetails, 'fix'> {
   readonly fix?: Fix<LineAndColumn> | undefined;
 }
 
@@ -82,7 +82,7 @@ export interface LintOptions {
 }
 
 const SEVERITIES: readonly string[] = ['error', 'warning', 'off'];
-const OPTIONS = optionNames<LintOptions>({ target: true, globals: true, ignore: true, rules: true });
+const OPTION_NAMES = optionNames<LintOptions>({ target: true, globals: true, ignore: true, rules: true });
 
 /**
  * Lints one Lua script for `EVAL`, or one function library for `FUNCTION LOAD` (which starts with `#!lua name=…`),
@@ -103,7 +103,9 @@ const OPTIONS = optionNames<LintOptions>({ target: true, globals: true, ignore: 
  * ```
  */
 export function lintScript(source: string | Uint8Array, options: LintOptions = {}): readonly Finding[] {
-  const found = scriptLinter(options)(typeof source === 'string' ? fromText(source) : fromBuffer(source));
+  const found = createScriptLinter(options)(
+    typeof source === 'string' ? fromText(source) : fromBuffer(source),
+  );
   return found.map(({ line, column, severity, rule, message }) => ({
     line,
     column,
@@ -129,8 +131,8 @@ export interface ScriptContext {
 export type ScriptLinter = (source: ByteString, context?: ScriptContext) => readonly Diagnostic[];
 
 /** Creates a linter that can check many scripts with the same options, and builds the sandbox only once. */
-export function scriptLinter(options: LintOptions): ScriptLinter {
-  checkOptions(options, OPTIONS, { what: 'lintScript' });
+export function createScriptLinter(options: LintOptions): ScriptLinter {
+  checkOptions(options, OPTION_NAMES, { ownerName: 'lintScript' });
   const { target, globals = [], ignore = [], rules = {} } = options;
   for (const rule of [...ignore, ...Object.keys(rules)])
     if (!Object.hasOwn(RULES, rule))
@@ -141,7 +143,7 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
         `the severity of the rule '${rule}' must be one of ${SEVERITIES.join(', ')}, not '${severity}'`,
       );
   const { versions, services } = target === undefined ? NO_TARGETS : parseTargets(target);
-  const setup: Setup = {
+  const setup: LinterSetup = {
     sandboxes: makeSandboxes(),
     target: versions[0],
     services,
@@ -163,7 +165,7 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
       .map((version) => ({ ...setup, target: version, services: [], validRequests: new Set<string>() })),
   ];
   return (source, context = {}) =>
-    mergeDiagnostics(setups.map((each) => new Linter(source, each, context).findings()));
+    mergeDiagnostics(setups.map((each) => new Linter(source, each, context).collectDiagnostics()));
 }
 
 const NO_TARGETS: Targets = { versions: [], services: [] };
@@ -180,7 +182,7 @@ function mergeDiagnostics([
 }
 
 /** The settings that all scripts share. */
-interface Setup {
+interface LinterSetup {
   readonly sandboxes: Sandboxes;
   readonly target: Target | undefined;
   readonly services: Targets['services'];
@@ -209,39 +211,44 @@ const SUPERSEDED_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
 /** Lints one script. */
 class Linter {
   readonly #source: ByteString;
-  readonly #setup: Setup;
+  readonly #setup: LinterSetup;
   readonly #context: ScriptContext;
   readonly #lineIndex: LineIndex;
   readonly #isLibrary: boolean;
   /** Keyed by offset and rule, so that a rule reports each position only once. */
   readonly #diagnostics = new Map<string, Diagnostic>();
 
-  constructor(source: ByteString, setup: Setup, context: ScriptContext) {
+  constructor(source: ByteString, setup: LinterSetup, context: ScriptContext) {
     this.#source = stripByteOrderMark(source);
     this.#setup = setup;
     this.#context = context;
     this.#lineIndex = new LineIndex(this.#source);
     this.#isLibrary = isLibrary(this.#source);
-    checkByteOrderMark(source, this.#reporter(0));
+    checkByteOrderMark(source, this.#createReporter(0));
   }
 
-  findings(): readonly Diagnostic[] {
-    const report = this.#reporter(0);
+  collectDiagnostics(): readonly Diagnostic[] {
+    const report = this.#createReporter(0);
     const places = this.#lineIndex;
     const { services, target } = this.#setup;
     // Only Upstash supports the `allow-key-locking` flag. For other services, `refused-by-target` reports it.
     const acceptsKeyLocking = services.length > 0 && target === undefined;
     const body = checkFirstLine(this.#source, { isLibrary: this.#isLibrary, acceptsKeyLocking }, report);
     const offset = this.#source.length - body.length;
-    const { tokens, remarks, lexicalErrorAt } = readTokens(body);
-    const moved = remarks.map((remark) => ({ ...remark, start: remark.start + offset }));
+    const { tokens, comments, lexicalErrorAt } = readTokens(body);
+    const moved = comments.map((remark) => ({ ...remark, start: remark.start + offset }));
     const directives = readDirectives(moved, places);
     for (const { at, name } of directives.unknown) report('syntax', at, describeUnknownRule(name));
     const { chunk, parseErrorAt = lexicalErrorAt } = parse(() => parseChunk(tokens));
     const { vm } = this.#setup.sandboxes;
     const compiles = checkSyntax(
       body,
-      { vm, places, offset, parseErrorAt: parseErrorAt === undefined ? undefined : parseErrorAt + offset },
+      {
+        vm,
+        lineIndex: places,
+        offset,
+        parseErrorAt: parseErrorAt === undefined ? undefined : parseErrorAt + offset,
+      },
       report,
     );
     if (compiles && chunk !== undefined) {
@@ -260,8 +267,8 @@ class Linter {
   }
 
   /** Returns a function that records diagnostics. The positions passed to that function are relative to `offset`. */
-  #reporter(offset: number): Report {
-    const placeOf = (at: number): LineAndColumn => this.#lineIndex.of(at + offset);
+  #createReporter(offset: number): Report {
+    const placeOf = (at: number): LineAndColumn => this.#lineIndex.positionOf(at + offset);
     return (name, at, message, { fix, ...details } = {}) => {
       const rule = name === 'missing-field' && this.#setup.reportsFieldsAsKeys ? 'missing-key' : name;
       const severity = this.#setup.severities.get(rule) ?? 'off';
@@ -287,42 +294,46 @@ class Linter {
     directives: Directives,
     { offset, callsSetresp }: { readonly offset: number; readonly callsSetresp: boolean },
   ): void {
-    const report = this.#reporter(offset);
+    const report = this.#createReporter(offset);
     const isLibrary = this.#isLibrary;
     const { sandboxes, target, services, globals } = this.#setup;
     const portability =
       services.length === 0
         ? undefined
-        : new Portability(services, { source: this.#source, start: -offset, block: chunk.block }, report);
+        : new PortabilityCheck(
+            services,
+            { source: this.#source, start: -offset, block: chunk.block },
+            report,
+          );
     const helpers = new CallFollower();
-    const settings: Settings = {
+    const settings: AnalysisSettings = {
       report,
       target,
       portability,
-      declared: new Set([...globals, ...(this.#context.globals ?? []), ...directives.globals]),
+      declaredGlobals: new Set([...globals, ...(this.#context.globals ?? []), ...directives.globals]),
       helpers,
       validRequests: this.#setup.validRequests,
-      assigned: chunk.assignedGlobals,
+      assignedGlobals: chunk.assignedGlobals,
       isLibrary,
-      globals: isLibrary ? sandboxes.function : sandboxes.script,
+      globals: isLibrary ? sandboxes.function : sandboxes.scriptGlobals,
       callbacks: isLibrary ? findCallbacks(chunk.block) : new Map(),
       callsSetresp,
     };
     const main: Frame = {
-      globals: isLibrary ? sandboxes.loading : sandboxes.script,
-      isReply: !isLibrary,
+      globals: isLibrary ? sandboxes.libraryLoadGlobals : sandboxes.scriptGlobals,
+      returnsReply: !isLibrary,
       isReadonly: !isLibrary && hasShebang(this.#source) && /^#![^\n]*\bno-writes\b/.test(this.#source),
-      returns: undefined,
-      writes: undefined,
+      returnValue: undefined,
+      firstWriteCommand: undefined,
     };
     const analyzer = new StatementAnalyzer(settings, main);
-    analyzer.block(chunk.block);
-    helpers.follow(analyzer, settings);
+    analyzer.analyzeBlock(chunk.block);
+    helpers.runSecondPass(analyzer, settings);
     portability?.end({ isLibrary, keys: analyzer.usages[0] });
     for (const usage of analyzer.usages) checkUnusedPosition(usage, report);
     checkUnusedLocal(chunk, report);
-    const isOn = (rule: RuleName): boolean => this.#setup.severities.get(rule) !== 'off';
-    checkTree(chunk.block, report, { isOn, calls: this.#context.calls ?? [] });
+    const isRuleEnabled = (rule: RuleName): boolean => this.#setup.severities.get(rule) !== 'off';
+    checkTree(chunk.block, report, { isRuleEnabled, calls: this.#context.calls ?? [] });
   }
 
   /**

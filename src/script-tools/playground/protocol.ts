@@ -72,15 +72,15 @@ export interface Key {
   readonly ttlMs?: number;
   readonly change?: Change;
   /** The rows that display the key's value. If there are too many to show, rows that have changed take priority. */
-  readonly parts: readonly ValueRow[];
-  readonly hiddenParts: number;
+  readonly rows: readonly ValueRow[];
+  readonly hiddenRowCount: number;
 }
 
 /** The contents of the Data panel. */
 export interface KeyList {
   readonly keys: readonly Key[];
   /** The number of further keys that aren't listed. */
-  readonly hiddenKeys: number;
+  readonly hiddenKeyCount: number;
 }
 
 /** The state at one step of a run: before a line runs, or after the script has finished. */
@@ -98,21 +98,21 @@ export interface StepState extends KeyList {
 
 /** The result of running a script until it finished or was stopped. */
 export interface Run {
-  readonly steps: number;
+  readonly stepCount: number;
   /** The reply, formatted as by redis-cli. Undefined if the script was stopped. */
   readonly reply?: string;
   readonly isError: boolean;
   /** Whether the script is a function library, which is run with FCALL. */
   readonly isLibrary: boolean;
   /** A message that explains why the script was stopped early. */
-  readonly stopped?: string;
+  readonly stopMessage?: string;
   /** The Redis commands that the script called. A long list is truncated, so use `commandCount` for the total. */
   readonly commands: readonly Command[];
   readonly commandCount: number;
   /** The output of `redis.log` and `redis.debug`. */
   readonly printed: readonly string[];
   /** An error message for each setup command that failed. */
-  readonly dataErrors: readonly string[];
+  readonly setupErrors: readonly string[];
 }
 
 /** The profiler's result: each line's share of the run time, from 0 to 1. */
@@ -142,7 +142,7 @@ export interface Completions {
 }
 
 /** The hover tooltip for the part of the script from `start` to `end`. */
-export interface Explanation {
+export interface HoverInfo {
   readonly start: number;
   readonly end: number;
   readonly code: string;
@@ -150,7 +150,7 @@ export interface Explanation {
 }
 
 /** A request for editor help at an offset in a script. */
-export interface Question {
+export interface HelpRequest {
   /** `usage` asks for the syntax of the command being typed in the console. `script` is then the console's line. */
   readonly about: 'completion' | 'explanation' | 'usage';
   readonly script: string;
@@ -170,7 +170,7 @@ export type ToWorker =
   | { readonly kind: 'type'; readonly client: number; readonly line: string }
   /** Runs the editor's script from one of the console's clients. */
   | { readonly kind: 'eval'; readonly client: number; readonly input: Input }
-  | { readonly kind: 'ask'; readonly number: number; readonly question: Question };
+  | { readonly kind: 'ask'; readonly number: number; readonly question: HelpRequest };
 
 export type FromWorker =
   | { readonly kind: 'ready' }
@@ -185,7 +185,7 @@ export type FromWorker =
   | {
       readonly kind: 'answer';
       readonly number: number;
-      readonly answer: Completions | Explanation | undefined;
+      readonly answer: Completions | HoverInfo | undefined;
     }
   | { readonly kind: 'begun'; readonly id: number }
   | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly moment: StepState }

@@ -2,13 +2,13 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDynamicPattern } from 'tinyglobby';
-import { reasonOf } from '../../base/system-error.ts';
-import { EXCLUDE, findFiles, JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from './file/find-files.ts';
+import { describeSystemError } from '../../base/system-error.ts';
+import { EXCLUDED_GLOBS, findFiles, JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from './file/find-files.ts';
 
 export interface FoundFile {
   readonly path: string;
   /** The user named this file directly, rather than through a directory or a pattern. */
-  readonly isNamed: boolean;
+  readonly isNamedExplicitly: boolean;
 }
 
 /** What to find in directories: only Lua files, or also source files that may contain scripts in strings. */
@@ -27,12 +27,12 @@ export async function findScripts(
   const found = new Map<string, FoundFile>();
   const empty: string[] = [];
   for (const word of words) {
-    const paths = await filesOf(word, selection);
+    const paths = await expandPathArgument(word, selection);
     if (paths.length === 0)
       empty.push(`no Lua files${selection === 'all' ? ' or source files' : ''} found in ${word}`);
     for (const path of paths) {
-      const isNamed = paths.length === 1 && path === withSlashes(word);
-      if (isNamed || !found.has(path)) found.set(path, { path, isNamed });
+      const isNamedExplicitly = paths.length === 1 && path === withForwardSlashes(word);
+      if (isNamedExplicitly || !found.has(path)) found.set(path, { path, isNamedExplicitly });
     }
   }
   for (const message of empty) {
@@ -42,16 +42,16 @@ export async function findScripts(
   return [...found.values()];
 }
 
-async function filesOf(word: string, selection: FileSelection): Promise<readonly string[]> {
+async function expandPathArgument(word: string, selection: FileSelection): Promise<readonly string[]> {
   if (word === '-') return [word];
   const found = await stat(word).catch(() => undefined);
   if (found?.isDirectory()) {
     await access(word, constants.R_OK).catch((error: unknown) => {
-      throw new Error(`cannot read ${word}: ${reasonOf(error)}`);
+      throw new Error(`cannot read ${word}: ${describeSystemError(error)}`);
     });
     return selection === 'all' ? scriptFilesBelow(word) : filesBelow(word, ['**/*.lua']);
   }
-  const path = withSlashes(word);
+  const path = withForwardSlashes(word);
   if (found !== undefined) return [path];
   if (!isDynamicPattern(path)) throw new Error(`no such file or directory: ${word}`);
   // Search from the pattern's literal prefix, so that a directory the user names is searched even if it is normally
@@ -67,7 +67,7 @@ async function filesOf(word: string, selection: FileSelection): Promise<readonly
 export function scriptFilesBelow(directory: string): readonly string[] {
   return [
     ...filesBelow(directory, ['**/*.lua']),
-    ...filesBelow(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], EXCLUDE),
+    ...filesBelow(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], EXCLUDED_GLOBS),
   ];
 }
 
@@ -76,9 +76,11 @@ function filesBelow(
   patterns: readonly string[],
   exclude: readonly string[] = [],
 ): readonly string[] {
-  return findFiles(patterns, { root: directory, exclude }).map((path) => withSlashes(join(directory, path)));
+  return findFiles(patterns, { root: directory, exclude }).map((path) =>
+    withForwardSlashes(join(directory, path)),
+  );
 }
 
-function withSlashes(path: string): string {
+function withForwardSlashes(path: string): string {
   return process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
 }

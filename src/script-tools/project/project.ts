@@ -15,14 +15,14 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { includedFiles } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import {
-  hasAllCode,
+  coversAllCode,
+  type IndexedLines,
+  indexLines,
   type LineMap,
-  type Lines,
-  linesOf,
   locateFile,
   locateFiles,
 } from '../../embedded/scripting/include/source-text.ts';
@@ -30,12 +30,12 @@ import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/
 import type { EmbeddedScript } from './embedded/embedded-script.ts';
 import { compact, matchReceivedScript, type Pattern, patternOf } from './embedded/match-script.ts';
 import { isGenerated, isSourceFile, readEmbeddedScripts } from './embedded/read-source-files.ts';
-import { allTexts } from './embedded/script-text.ts';
+import { findAllStrings } from './embedded/script-text.ts';
 import { SourceModules } from './embedded/source-file.ts';
-import type { DynamicPiece } from './embedded/text.ts';
+import type { DynamicFragment } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';
 import { readScript } from './file/read-script.ts';
-import { readAsText, readText } from './file/read-text.ts';
+import { decodeToString, readText } from './file/read-text.ts';
 
 export interface FileOptions {
   readonly root: string;
@@ -56,25 +56,25 @@ export interface LuaFile {
  */
 export interface MatchedFile {
   readonly path: string;
-  readonly lines: LineMap;
+  readonly lineMap: LineMap;
 }
 
 export function readProject(options: FileOptions): Project {
-  return projectReader(options)();
+  return createProjectReader(options)();
 }
 
 /** Returns a function that reads the project, and reuses its last result if no file has changed. */
-export function projectReader(options: FileOptions): () => Project {
+export function createProjectReader(options: FileOptions): () => Project {
   let last: { readonly state: string; readonly project: Project } | undefined;
   return () => {
     const paths = findFiles(options.include, options);
-    const state = paths.map((path) => stateOf(resolve(options.root, path))).join();
+    const state = paths.map((path) => readFileStamp(resolve(options.root, path))).join();
     if (last?.state !== state) last = { state, project: readFiles(paths, options.root) };
     return last.project;
   };
 }
 
-function stateOf(file: string): string {
+function readFileStamp(file: string): string {
   const { mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? {};
   return `${file}:${mtimeMs}:${size}`;
 }
@@ -83,9 +83,9 @@ function readFiles(paths: readonly string[], root: string): Project {
   const files = new Map<string, string>();
   for (const path of paths) {
     try {
-      files.set(path, readAsText(readFileSync(resolve(root, path))));
+      files.set(path, decodeToString(readFileSync(resolve(root, path))));
     } catch (error) {
-      if (!isSourceFile(path)) console.error(`Skipping ${path}: ${reasonOf(error)}`);
+      if (!isSourceFile(path)) console.error(`Skipping ${path}: ${describeSystemError(error)}`);
     }
   }
   return new Project(files, root);
@@ -95,46 +95,46 @@ export class Project {
   readonly luaFiles: readonly LuaFile[];
   /** The scripts embedded in source files. */
   readonly scripts: readonly EmbeddedScript[];
-  readonly #lines: ReadonlyMap<string, Lines>;
+  readonly #linesByFile: ReadonlyMap<string, IndexedLines>;
   /** Maps each Lua file to the files that it includes directly. */
   readonly #includes: ReadonlyMap<string, readonly string[]>;
   readonly #patterns: readonly Pattern[];
-  readonly #programs: SourceModules;
+  readonly #sourceModules: SourceModules;
   readonly #sources: ReadonlyMap<string, string>;
 
   /** @param files the contents of each file, keyed by its path relative to the root */
   constructor(files: ReadonlyMap<string, string>, root: string) {
     const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
     this.luaFiles = ofKind((path) => !isSourceFile(path)).map(([path, source]) => ({ path, source }));
-    this.#lines = new Map(this.luaFiles.map(({ path, source }) => [path, linesOf(source)]));
+    this.#linesByFile = new Map(this.luaFiles.map(({ path, source }) => [path, indexLines(source)]));
     this.#includes = new Map(this.luaFiles.map(({ path, source }) => [path, includedFiles(path, source)]));
     this.#sources = new Map(ofKind(isSourceFile));
-    this.#programs = new SourceModules(root);
-    this.scripts = readEmbeddedScripts(this.#sources, this.#programs);
-    this.#patterns = this.scripts.map(({ pieces }) => patternOf(pieces));
+    this.#sourceModules = new SourceModules(root);
+    this.scripts = readEmbeddedScripts(this.#sources, this.#sourceModules);
+    this.#patterns = this.scripts.map(({ fragments }) => patternOf(fragments));
   }
 
   /**
    * Finds the source files of a script, given the text that the server received. The result is empty if the script
    * isn't part of this project.
    */
-  sent(text: string): readonly MatchedFile[] {
-    const lines = linesOf(text);
-    const inLua = [...this.#lines].flatMap(([path, own]) => {
+  findSourceFiles(text: string): readonly MatchedFile[] {
+    const lines = indexLines(text);
+    const inLua = [...this.#linesByFile].flatMap(([path, own]) => {
       const map = locateFile(own, lines);
-      return map === undefined ? [] : [{ path, lines: map }];
+      return map === undefined ? [] : [{ path, lineMap: map }];
     });
-    const maps = inLua.map((file) => file.lines);
-    if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
+    const maps = inLua.map((file) => file.lineMap);
+    if (maps.length > 0 && coversAllCode(maps, lines)) return inLua;
     // Some of the script's lines haven't been matched to a file yet. They may come from an included file that is too
     // short to recognise on its own, or from a string in the application that interpolates the Lua files.
-    const rest = this.#withIncluded(lines) ?? matchEmbeddedScripts(text, this.#patterns);
+    const rest = this.#matchWithIncludes(lines) ?? matchEmbeddedScripts(text, this.#patterns);
     const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
-    return all.length > 0 ? all : matchEmbeddedScripts(text, this.#otherPatterns(text));
+    return all.length > 0 ? all : matchEmbeddedScripts(text, this.#fallbackPatterns(text));
   }
 
   /** Returns the embedded scripts that match a script received by the server. */
-  scriptsOf(text: string): readonly EmbeddedScript[] {
+  findMatchingScripts(text: string): readonly EmbeddedScript[] {
     const sent = compact(text);
     return this.scripts.filter(
       (_, i) => matchReceivedScript(this.#patterns[i] as Pattern, text, sent) !== undefined,
@@ -142,23 +142,23 @@ export class Project {
   }
 
   /** Finds a Lua file that, together with its includes, makes up the script. */
-  #withIncluded(script: Lines): readonly MatchedFile[] | undefined {
+  #matchWithIncludes(script: IndexedLines): readonly MatchedFile[] | undefined {
     for (const [main, included] of this.#includes) {
       if (included.length === 0) continue;
       const all = new Set([main]);
       for (const path of all) for (const part of this.#includes.get(path) ?? []) all.add(part);
-      const files = [...this.#lines].filter(([path]) => all.has(path));
+      const files = [...this.#linesByFile].filter(([path]) => all.has(path));
       const maps = locateFiles(
         files.map(([, lines]) => lines),
         script,
       );
-      if (maps !== undefined) return files.map(([path], i) => ({ path, lines: maps[i] as LineMap }));
+      if (maps !== undefined) return files.map(([path], i) => ({ path, lineMap: maps[i] as LineMap }));
     }
     return undefined;
   }
 
   /** Returns the text of a line (1-based) in one of the project's files. */
-  textOf(path: string, line: number): string {
+  lineTextAt(path: string, line: number): string {
     const source = this.#sources.get(path) ?? this.luaFiles.find((file) => file.path === path)?.source;
     return source?.split(LINE_BREAK)[line - 1] ?? '';
   }
@@ -167,12 +167,12 @@ export class Project {
    * The last resort for locating a script: builds patterns for every string, even those that don't look like Lua, in
    * the source files that contain part of the script's text.
    */
-  #otherPatterns(text: string): readonly Pattern[] {
+  #fallbackPatterns(text: string): readonly Pattern[] {
     const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
     return [...this.#sources].flatMap(([path, source]) => {
       if (isGenerated(source) || !source.includes(longest.trim())) return [];
-      const program = this.#programs.add(path, source);
-      return allTexts(program, this.#programs).map(({ pieces }) => patternOf(pieces));
+      const program = this.#sourceModules.add(path, source);
+      return findAllStrings(program, this.#sourceModules).map(({ fragments }) => patternOf(fragments));
     });
   }
 }
@@ -185,7 +185,7 @@ function matchEmbeddedScripts(text: string, patterns: readonly Pattern[]): reado
       const lines = files.get(file) ?? new Map<number, number>();
       files.set(file, lines.set(line, own));
     }
-  return [...files].map(([path, lines]) => ({ path, lines }));
+  return [...files].map(([path, lineMap]) => ({ path, lineMap }));
 }
 
 /**
@@ -199,7 +199,8 @@ export async function readNamedScript(word: string): Promise<ExpandedScript> {
   if (!isSourceFile(file)) return readScript(word);
   const script = assertFullyKnown(await findEmbeddedScript(file, name));
   const [guess] = isJavaScriptFile(file) ? script.exact().unknown : [];
-  if (guess !== undefined) console.error(`Warning: ${describeUnknown(guess)}. Using its most likely value.`);
+  if (guess !== undefined)
+    console.error(`Warning: ${describeDynamicFragment(guess)}. Using its most likely value.`);
   return script;
 }
 
@@ -233,11 +234,11 @@ export async function scriptsIn(file: string): Promise<readonly EmbeddedScript[]
 export function assertFullyKnown(script: EmbeddedScript): EmbeddedScript {
   const [unknown] = script.unknown;
   if (unknown === undefined) return script;
-  throw new Error(describeUnknown(unknown));
+  throw new Error(describeDynamicFragment(unknown));
 }
 
-function describeUnknown({ file, offset, expression }: DynamicPiece): string {
-  const place = `${file.path}:${file.placeOf(offset).line}`;
+function describeDynamicFragment({ file, offset, expression }: DynamicFragment): string {
+  const place = `${file.path}:${file.positionOf(offset).line}`;
   return expression === ''
     ? `${place}: the exact text of this script is only known at run time`
     : `${place}: the script depends on ${expression}, which is only known at run time`;

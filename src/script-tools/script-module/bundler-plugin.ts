@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, posix } from 'node:path';
-import { LuaImporter, readImported } from './lua-import.ts';
+import { LuaImporter, readImportedScript } from './lua-import.ts';
 import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
 
 /** A plugin for Vite, Rollup or Rolldown. Its hooks are left out of the type, so that it fits all their versions. */
@@ -33,7 +33,7 @@ function scriptPathOf(id: string): string | undefined {
   return path.endsWith('.lua') && !path.startsWith('\0') && existsSync(path) ? path : undefined;
 }
 
-const moduleOf = (code: string) => ({ code, map: { mappings: '' }, moduleType: 'js' });
+const toModuleResult = (code: string) => ({ code, map: { mappings: '' }, moduleType: 'js' });
 const stripByteOrderMark = (text: string): string => text.replace(/^\uFEFF/, '');
 
 /**
@@ -72,12 +72,12 @@ export function lua(options: LuaImportOptions = {}): RollupPlugin {
       if (path === undefined || stripByteOrderMark(code) !== stripByteOrderMark(readFileSync(path, 'utf8')))
         return null;
       if ([...includes.values()].some((paths) => paths.has(path)))
-        return moduleOf(
+        return toModuleResult(
           `throw new Error(${JSON.stringify(`${path} is included by another script, so it cannot be imported`)});`,
         );
-      const script = readImported(path, (file) => this.addWatchFile(file));
-      includes.set(path, script.included);
-      return moduleOf((importer ??= new LuaImporter(root, options)).load(path, script, 'module'));
+      const script = readImportedScript(path, (file) => this.addWatchFile(file));
+      includes.set(path, script.includedFiles);
+      return toModuleResult((importer ??= new LuaImporter(root, options)).load(path, script, 'module'));
     },
   };
   return plugin;
@@ -91,9 +91,9 @@ export function includesAsImports(): RollupPlugin {
   let isWanted = false;
   const handler = (code: string, id: string) => {
     const path = isWanted ? scriptPathOf(id) : undefined;
-    const included = path === undefined ? [] : [...readImported(path).included];
+    const included = path === undefined ? [] : [...readImportedScript(path).includedFiles];
     const imports = included.map((file) => `\n() => import(${JSON.stringify(posix.join('/@fs', file))});`);
-    return imports.length === 0 ? null : moduleOf(code + imports.join(''));
+    return imports.length === 0 ? null : toModuleResult(code + imports.join(''));
   };
   const plugin = {
     name: 'tidelock:lua-includes',
@@ -133,7 +133,7 @@ export function luaForEsbuild(options: LuaImportOptions = {}): EsbuildPlugin {
       try {
         const contents = importer.load(
           path,
-          readImported(path, (file) => watchFiles.push(file)),
+          readImportedScript(path, (file) => watchFiles.push(file)),
           'module',
         );
         return { contents, loader: 'js', resolveDir: dirname(path), watchFiles };

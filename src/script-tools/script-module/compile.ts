@@ -1,7 +1,7 @@
 /** Analyses a script or a function library, and returns everything that a generated module needs to know about it. */
 import { basename, relative } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import {
   type ExpandedScript,
   type Origin,
@@ -9,7 +9,7 @@ import {
 } from '../../embedded/scripting/include/expanded-script.ts';
 import { parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { scriptLinter } from '../lint/lint.ts';
+import { createScriptLinter } from '../lint/lint.ts';
 import { makeSandboxes, type Sandboxes } from '../lint/sandbox/globals.ts';
 import { type LibraryFunction, readLibrary } from '../typed-script/signature/library.ts';
 import { readSignature, type Signature } from '../typed-script/signature/signature.ts';
@@ -35,7 +35,7 @@ export interface CompiledLibrary extends CompiledText {
   readonly functions: readonly LibraryFunction[];
 }
 
-export type Compiled = CompiledScript | CompiledLibrary;
+export type CompiledLua = CompiledScript | CompiledLibrary;
 
 export class ScriptCompiler {
   readonly #root: string;
@@ -47,14 +47,14 @@ export class ScriptCompiler {
   }
 
   /** @throws Error that starts with the file, if the script is invalid */
-  compile(file: string, script: ExpandedScript): Compiled {
-    if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
+  compile(file: string, script: ExpandedScript): CompiledLua {
+    if (script.includeErrors.length > 0) throw new Error(script.includeErrors.join('\n'));
     const shown = this.#displayPath(file);
-    let compiled: Compiled | undefined;
+    let compiled: CompiledLua | undefined;
     try {
       compiled = this.#analyse(shown, script);
     } catch (error) {
-      throw new Error(`${shown}: ${reasonOf(error)}`, { cause: error });
+      throw new Error(`${shown}: ${describeSystemError(error)}`, { cause: error });
     }
     if (compiled === undefined) throw this.#syntaxError(script);
     if (fromText(toText(script.text)) !== script.text)
@@ -62,7 +62,7 @@ export class ScriptCompiler {
     return compiled;
   }
 
-  #analyse(file: string, script: ExpandedScript): Compiled | undefined {
+  #analyse(file: string, script: ExpandedScript): CompiledLua | undefined {
     const sandboxes = (this.#sandboxes ??= makeSandboxes());
     const origins = script.origins.map((origin) => ({
       file: this.#displayPath(origin.file),
@@ -82,13 +82,13 @@ export class ScriptCompiler {
         }
       );
     }
-    const [stem, keys] = nameAndKeys(file, text);
+    const [stem, keys] = parseNameAndKeyCount(file, text);
     const signature = readSignature(script.text, sandboxes, keys);
     return signature && { kind: 'script', file, origins, text, stem, signature };
   }
 
   #syntaxError(script: ExpandedScript): Error {
-    const fault = scriptLinter({})(script.text).find(({ rule }) => rule === 'syntax');
+    const fault = createScriptLinter({})(script.text).find(({ rule }) => rule === 'syntax');
     const { file, line } = originOf(script, fault?.line ?? 1);
     return new Error(`${this.#displayPath(file)}:${line}: ${fault?.message ?? 'this is not valid Lua'}`);
   }
@@ -104,7 +104,7 @@ export class ScriptCompiler {
  * suffix N only counts as a key count if it is 0, or if the script mentions `KEYS[N]`, even just in a comment. This
  * rules out names such as `sha-256.lua`.
  */
-function nameAndKeys(file: string, text: string): readonly [name: string, keys: number] {
+function parseNameAndKeyCount(file: string, text: string): readonly [name: string, keys: number] {
   const whole = parseScriptSelector(file)?.name ?? basename(file, '.lua');
   const [, name, keys] = /^(.+)-(\d{1,3})$/s.exec(whole) ?? [];
   const isCount = name !== undefined && (Number(keys) === 0 || text.includes(`KEYS[${Number(keys)}]`));

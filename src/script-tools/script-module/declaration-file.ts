@@ -5,24 +5,24 @@ import { getTsconfig } from 'get-tsconfig';
 import { retryWhileBusy } from '../../base/busy-file.ts';
 import { isGenerated } from '../project/embedded/read-source-files.ts';
 import type { NamedModule } from './function-names.ts';
-import { declarationText, digestIn } from './module-text.ts';
+import { digestIn, generateDeclarationFile } from './module-text.ts';
 
 /** Whether Node treats a `.js` file in this directory as an ES module, according to the nearest package.json. */
-export function isInModule(directory: string): boolean {
+export function isEsmDirectory(directory: string): boolean {
   const file = join(directory, 'package.json');
   if (existsSync(file)) return /"type"\s*:\s*"module"/.test(readFileSync(file, 'utf8'));
-  return dirname(directory) !== directory && isInModule(dirname(directory));
+  return dirname(directory) !== directory && isEsmDirectory(dirname(directory));
 }
 
-const contentOf = (file: string): string | undefined =>
+const readIfExists = (file: string): string | undefined =>
   existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 
 export class DeclarationFiles {
   /** get-tsconfig's cache of the files that it has read. */
-  readonly #configurations = new Map<string, unknown>();
+  readonly #tsconfigCache = new Map<string, unknown>();
 
   /** Whether a script belongs to a project that has a tsconfig.json or a jsconfig.json. */
-  isWanted(script: string): boolean {
+  needsDeclarations(script: string): boolean {
     return this.#optionsFor(script) !== undefined;
   }
 
@@ -32,10 +32,11 @@ export class DeclarationFiles {
    */
   findStale(script: string, named: NamedModule): string | undefined {
     const [path] = this.#pathsFor(script);
-    const found = contentOf(path);
+    const found = readIfExists(path);
     // A file that the user wrote by hand is theirs.
     const isCurrent =
-      found !== undefined && (!isGenerated(found) || digestIn(found) === digestIn(declarationText(named)));
+      found !== undefined &&
+      (!isGenerated(found) || digestIn(found) === digestIn(generateDeclarationFile(named)));
     return isCurrent ? undefined : path;
   }
 
@@ -45,10 +46,10 @@ export class DeclarationFiles {
     if (path === undefined) return;
     // Several test workers may do this at once, while a type checker reads the file.
     const temporary = `${path}.${process.pid}.tmp`;
-    writeFileSync(temporary, declarationText(named));
+    writeFileSync(temporary, generateDeclarationFile(named));
     retryWhileBusy(() => renameSync(temporary, path));
     const [, other] = this.#pathsFor(script);
-    if (isGenerated(contentOf(other) ?? '')) rmSync(other, { force: true });
+    if (isGenerated(readIfExists(other) ?? '')) rmSync(other, { force: true });
   }
 
   /**
@@ -58,12 +59,12 @@ export class DeclarationFiles {
   #pathsFor(script: string): readonly [string, string] {
     const { allowArbitraryExtensions, moduleResolution = '' } = this.#optionsFor(script) ?? {};
     const [plain, arbitrary] = [`${script}.d.ts`, script.replace(/\.lua$/, '.d.lua.ts')];
-    const isStrict = /^node(?:1[6-9]|next)$/i.test(moduleResolution) && isInModule(dirname(script));
+    const isStrict = /^node(?:1[6-9]|next)$/i.test(moduleResolution) && isEsmDirectory(dirname(script));
     return allowArbitraryExtensions === true || isStrict ? [arbitrary, plain] : [plain, arbitrary];
   }
 
   #optionsFor(script: string) {
-    const find = (name: string) => getTsconfig(dirname(script), name, this.#configurations);
+    const find = (name: string) => getTsconfig(dirname(script), name, this.#tsconfigCache);
     const found = find('tsconfig.json') ?? find('jsconfig.json');
     return found === null ? undefined : (found.config.compilerOptions ?? {});
   }

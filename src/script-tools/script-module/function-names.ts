@@ -1,10 +1,14 @@
 /** Chooses the names under which a generated module exports its functions. Every name that a release gave is kept. */
-import { type Spelling, toCamelCase, toLegacyCamelCase } from '../typed-script/signature/camel-case.ts';
+import {
+  type IdentifierConverter,
+  toCamelCase,
+  toLegacyCamelCase,
+} from '../typed-script/signature/camel-case.ts';
 import type { Signature } from '../typed-script/signature/signature.ts';
-import type { Compiled, CompiledLibrary } from './compile.ts';
+import type { CompiledLibrary, CompiledLua } from './compile.ts';
 
 /** A function that a module exports. */
-export interface Export {
+export interface ExportedFunction {
   readonly name: string;
   /** The name that tidelock 0.1 gave the function, if it differs. It is exported as a deprecated alias. */
   readonly alias?: string | undefined;
@@ -16,9 +20,9 @@ export interface Export {
 }
 
 /** A script or a library, with the functions that a module exports for it. */
-export type NamedModule = Compiled & { readonly exports: readonly Export[] };
+export type NamedModule = CompiledLua & { readonly exports: readonly ExportedFunction[] };
 
-function functionName(stem: string, spell: Spelling): string {
+function functionName(stem: string, spell: IdentifierConverter): string {
   const name = spell(stem);
   return name === 'defineScript' ? 'defineScript_' : name;
 }
@@ -29,7 +33,7 @@ function functionName(stem: string, spell: Spelling): string {
  * @throws Error if two scripts would get the same name
  */
 export function nameFunctions(
-  all: readonly Compiled[],
+  all: readonly CompiledLua[],
   onClash: (library: CompiledLibrary, error: Error) => void = (_, error) => {
     throw error;
   },

@@ -10,14 +10,14 @@ import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import { parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import { isGenerated, readEmbeddedScripts } from '../project/embedded/read-source-files.ts';
 import { SourceModules } from '../project/embedded/source-file.ts';
-import { readSpan, SourceFile } from '../project/embedded/text.ts';
+import { decodeStringLiteral, SourceFile } from '../project/embedded/text.ts';
 import { readTokens, type Token } from '../project/embedded/token.ts';
-import { readPreferringEditor, readSource } from '../project/file/read-text.ts';
+import { readPreferringEditor, readSourceOrEmpty } from '../project/file/read-text.ts';
 import { digestIn } from './module-text.ts';
 
 type Field = readonly [name: string, value: string];
 
-const FIELDS: ReadonlySet<string> = new Set(['name', 'keys', 'source']);
+const COMPARED_FIELDS: ReadonlySet<string> = new Set(['name', 'keys', 'source']);
 
 /** Returns the fields of the module's definitions that decide what the server receives, in source order. */
 function fieldsIn(module: string): readonly Field[] {
@@ -26,7 +26,7 @@ function fieldsIn(module: string): readonly Field[] {
     if (token?.kind !== 'string') return token?.text;
     const [span, more] = token.parts;
     return span !== undefined && 'start' in span && more === undefined
-      ? readSpan(file, span, false).value
+      ? decodeStringLiteral(file, span, false).value
       : undefined;
   };
   const tokens = readTokens(module);
@@ -35,7 +35,7 @@ function fieldsIn(module: string): readonly Field[] {
     if (textOf(colon) !== ':' || (value?.kind !== 'string' && value?.kind !== 'number')) return [];
     const name = textOf(token) ?? '';
     // Something that was appended to the literal, as in `…` + ' x', makes the field differ.
-    return FIELDS.has(name)
+    return COMPARED_FIELDS.has(name)
       ? [[name, `${textOf(value)}${/^[,}]$/.test(textOf(next) ?? '') ? '' : '…'}`] as const]
       : [];
   });
@@ -54,7 +54,7 @@ export function isSameModule(found: string, generated: string): boolean {
  */
 export function findStaleModules(paths: readonly string[], root: string): readonly string[] {
   return paths.flatMap((path) => {
-    const source = readSource(resolve(root, path));
+    const source = readSourceOrEmpty(resolve(root, path));
     return (isGenerated(source) && describeIfStale(path, source, root)) || [];
   });
 }
@@ -64,7 +64,9 @@ function describeIfStale(path: string, module: string, root: string): string | u
   const stale = fields.flatMap(([field, source], i) => {
     const name = fields.findLast(([other], j) => j < i && other === 'name')?.[1];
     if (field !== 'source' || name === undefined) return [];
-    return currentTexts(name, dirname(resolve(root, path))).includes(withoutVersions(source)) ? [] : [name];
+    return readCurrentSources(name, dirname(resolve(root, path))).includes(withoutVersions(source))
+      ? []
+      : [name];
   });
   return stale.length === 0
     ? undefined
@@ -75,10 +77,10 @@ function describeIfStale(path: string, module: string, root: string): string | u
  * Reads the script that a definition names. That name is relative to the directory in which `bundle` ran, which is
  * the module's own or one above it.
  */
-function currentTexts(name: string, directory: string): readonly string[] {
+function readCurrentSources(name: string, directory: string): readonly string[] {
   const { file = name, name: constant } = parseScriptSelector(name) ?? {};
   const path = join(directory, file);
-  const above = dirname(directory) === directory ? [] : currentTexts(name, dirname(directory));
+  const above = dirname(directory) === directory ? [] : readCurrentSources(name, dirname(directory));
   if (!existsSync(path)) return above;
   const scripts =
     constant === undefined

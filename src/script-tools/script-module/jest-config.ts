@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { isAbsolute, join, resolve } from 'node:path';
 import { findFiles, JAVASCRIPT_FILES } from '../project/file/find-files.ts';
 import { luaFilesIn } from '../project/file/lua-imports.ts';
-import { LuaImporter, readImported } from './lua-import.ts';
+import { LuaImporter, readImportedScript } from './lua-import.ts';
 import type { LuaImportOptions } from './lua-options.ts';
 
 interface JestConfig {
@@ -17,7 +17,7 @@ interface JestConfig {
 }
 
 /** Jest's defaults, which setting an option replaces. */
-const DEFAULTS = {
+const JEST_DEFAULTS = {
   transform: { '\\.[jt]sx?$': 'babel-jest' },
   moduleFileExtensions: ['js', 'mjs', 'cjs', 'jsx', 'ts', 'mts', 'cts', 'tsx', 'json', 'node'],
   coveragePathIgnorePatterns: ['/node_modules/'],
@@ -44,16 +44,16 @@ export function addLuaImports(
   const luaFiles = findFiles(['**/*.lua'], { root }).map((name) => resolve(root, name));
   if (luaFiles.length === 0) return config;
   const preset = readPreset(config.preset, root);
-  const inherited = { ...DEFAULTS, ...preset, ...config };
+  const inherited = { ...JEST_DEFAULTS, ...preset, ...config };
   const transforms = { ...preset?.transform, ...config.transform };
   if (Object.keys(transforms).some((pattern) => new RegExp(pattern).test('/script.lua'))) return config;
   if (JSON.stringify([config.preset, transforms]).includes('ts-jest'))
-    declareImported(root, luaFiles, options);
+    writeImportDeclarations(root, luaFiles, options);
   const usesBabel = preset !== undefined && preset.transform === undefined && config.transform === undefined;
   return {
     ...config,
     transform: {
-      ...(usesBabel ? DEFAULTS.transform : config.transform),
+      ...(usesBabel ? JEST_DEFAULTS.transform : config.transform),
       '\\.lua$': [transformer, { options, self: transformer }],
     },
     // Jest only watches files with these extensions.
@@ -78,14 +78,14 @@ function readPreset(name: string | undefined, root: string): JestConfig | undefi
 }
 
 /** ts-jest type-checks a file before Jest transforms its imports, so their declaration files must already exist. */
-function declareImported(root: string, luaFiles: readonly string[], options: LuaImportOptions): void {
+function writeImportDeclarations(root: string, luaFiles: readonly string[], options: LuaImportOptions): void {
   const importer = new LuaImporter(root, options);
   const sources = findFiles([JAVASCRIPT_FILES], { root, exclude: ['**/{coverage,dist,build,out}/**'] });
   for (const path of new Set(
     sources.flatMap((name) => luaFilesIn(resolve(root, name), 'imports', luaFiles)),
   )) {
     try {
-      importer.load(path, readImported(path), 'commonjs');
+      importer.load(path, readImportedScript(path), 'commonjs');
     } catch (error) {
       // Only the tests that import this script should fail, but ts-jest may just say that its types are missing.
       process.emitWarning((error as Error).message);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { includedFiles } from '../../embedded/scripting/include/expand.ts';
-import { LuaImporter, readImported } from './lua-import.ts';
+import { LuaImporter, readImportedScript } from './lua-import.ts';
 import type { LuaImportOptions } from './lua-options.ts';
 
 interface TransformOptions {
@@ -24,12 +24,12 @@ function createTransformer({ options, self }: TransformerConfig) {
     // The key is the output, so that it covers included files, and the declaration file is also updated on a cache hit.
     getCacheKey(_: string, path: string, { config: { rootDir }, instrument }: TransformOptions): string {
       const times: (readonly [string, number | undefined])[] = [];
-      const script = readImported(path, (file) =>
+      const script = readImportedScript(path, (file) =>
         times.push([file, statSync(file, { throwIfNoEntry: false })?.mtimeMs]),
       );
       let code = (importer ??= new LuaImporter(rootDir, options)).load(path, script, 'commonjs');
       if (times.length > 0)
-        code = unlessChanged(
+        code = wrapWithStalenessCheck(
           code,
           times,
           `jest.requireActual(${JSON.stringify(self)}).compile(${JSON.stringify([path, rootDir, options]).slice(1, -1)})`,
@@ -46,13 +46,13 @@ function createTransformer({ options, self }: TransformerConfig) {
  * In watch mode, Jest may keep a transformed file in memory until that file itself changes. So a module with includes
  * checks them when it runs, and is compiled again if one has changed.
  */
-function unlessChanged(code: string, times: readonly unknown[], compileAgain: string): string {
+function wrapWithStalenessCheck(code: string, times: readonly unknown[], compileAgain: string): string {
   const isChanged = `${JSON.stringify(times)}.some(([path, ms]) => jest.requireActual('node:fs').statSync(path).mtimeMs !== ms)`;
   return `if (${isChanged}) new Function('exports', 'require', ${compileAgain})(exports, require);\nelse {\n${code}}\n`;
 }
 
 function compile(path: string, root: string, options: LuaImportOptions): string {
-  return new LuaImporter(root, options).load(path, readImported(path), 'commonjs');
+  return new LuaImporter(root, options).load(path, readImportedScript(path), 'commonjs');
 }
 
 /** Tells `jest --watch` and `--findRelatedTests` that a script depends on the files that it includes. */

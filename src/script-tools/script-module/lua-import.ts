@@ -1,6 +1,6 @@
 /** Turns an imported `.lua` file into a JavaScript module. The bundler plugins, Jest and the Node loader share this. */
 import { relative } from 'node:path';
-import { reasonOf } from '../../base/system-error.ts';
+import { describeSystemError } from '../../base/system-error.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import { readPreferringEditor } from '../project/file/read-text.ts';
@@ -8,10 +8,10 @@ import { ScriptCompiler } from './compile.ts';
 import { DeclarationFiles } from './declaration-file.ts';
 import { type NamedModule, nameFunctions } from './function-names.ts';
 import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
-import { importedModuleText } from './module-text.ts';
+import { generateImportedModule } from './module-text.ts';
 
 /** Reads a script with its includes. `onFile` is told every path, also of a missing file, so that it can be watched. */
-export function readImported(path: string, onFile: (path: string) => void = () => {}): ExpandedScript {
+export function readImportedScript(path: string, onFile: (path: string) => void = () => {}): ExpandedScript {
   return readExpandedSync(path, (file) => {
     if (file !== path) onFile(file);
     return readPreferringEditor(file);
@@ -41,19 +41,19 @@ export class LuaImporter {
    */
   load(path: string, script: ExpandedScript, kind: 'module' | 'commonjs'): string {
     const [named] = nameFunctions([this.#compiler.compile(path, script)]) as readonly [NamedModule];
-    this.#declare(path, named);
-    return importedModuleText(named, kind);
+    this.#updateDeclaration(path, named);
+    return generateImportedModule(named, kind);
   }
 
-  #declare(path: string, named: NamedModule): void {
+  #updateDeclaration(path: string, named: NamedModule): void {
     if (/[\\/]node_modules[\\/]/.test(path)) return;
     try {
-      if (this.#options.declarations ?? this.#declarations.isWanted(path))
+      if (this.#options.declarations ?? this.#declarations.needsDeclarations(path))
         this.#declarations.update(path, named);
     } catch (error) {
       // The build itself doesn't need the file, and its directory may be read-only.
       process.emitWarning(
-        `tidelock could not update the types of ${relative(this.#root, path)}: ${reasonOf(error)}`,
+        `tidelock could not update the types of ${relative(this.#root, path)}: ${describeSystemError(error)}`,
       );
     }
   }

@@ -23,5 +23,5 @@ export interface LuaTestOptions extends LuaImportOptions {
 
 /** @throws TypeError if an option is unknown */
 export function checkImportOptions(options: LuaImportOptions): void {
-  checkOptions(options, optionNames<LuaImportOptions>({ declarations: true }), { what: 'tidelock' });
+  checkOptions(options, optionNames<LuaImportOptions>({ declarations: true }), { ownerName: 'tidelock' });
 }

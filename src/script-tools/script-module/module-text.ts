@@ -1,7 +1,7 @@
 /** Generates the source of a module that exports a function for each script, and for each function of a library. */
 import { createHash } from 'node:crypto';
 import type { Signature } from '../typed-script/signature/signature.ts';
-import type { Export, NamedModule } from './function-names.ts';
+import type { ExportedFunction, NamedModule } from './function-names.ts';
 import { standalonePrelude } from './standalone.ts';
 
 /**
@@ -17,7 +17,7 @@ export interface ModuleFormat {
 }
 
 /** The first line of a generated file. A formatter may change everything below it. */
-function header(digested: unknown, from: string): string {
+function generateHeader(digested: unknown, from: string): string {
   const digest = createHash('sha1').update(JSON.stringify(digested)).digest('hex').slice(0, 12);
   return `// Written by tidelock bundle (${digest}) from ${from}, not this file.\n`;
 }
@@ -27,19 +27,19 @@ export function digestIn(text: string): string | undefined {
   return /^\s*\/\/ Written by tidelock bundle \(([0-9a-f]+)\)/.exec(text)?.[1];
 }
 
-export function moduleText(all: readonly NamedModule[], format: ModuleFormat): string {
+export function generateModule(all: readonly NamedModule[], format: ModuleFormat): string {
   // The digest covers only the input, so that upgrading tidelock doesn't make a module out of date.
   const input = [format.kind, format.isStandalone === true, all.map(({ file, text }) => [file, text])];
   const definitions = all.map((each, i) =>
-    each.kind === 'script' ? scriptText(each, format) : libraryText(each, `$library${i + 1}`, format),
+    each.kind === 'script' ? generateScript(each, format) : generateLibrary(each, `$library${i + 1}`, format),
   );
-  const prelude = format.isStandalone ? standalonePrelude(format.kind) : importOf(all, format.kind);
-  return `${header(input, 'the scripts named below. Edit those')}/* eslint-disable */\n${prelude}\n\n${definitions.join('\n')}`;
+  const prelude = format.isStandalone ? standalonePrelude(format.kind) : generateImport(all, format.kind);
+  return `${generateHeader(input, 'the scripts named below. Edit those')}/* eslint-disable */\n${prelude}\n\n${definitions.join('\n')}`;
 }
 
 /** Generates the module for an imported `.lua` file. Its default export is the script, or all functions of a library. */
-export function importedModuleText(named: NamedModule, kind: 'module' | 'commonjs'): string {
-  const text = moduleText([named], { kind });
+export function generateImportedModule(named: NamedModule, kind: 'module' | 'commonjs'): string {
+  const text = generateModule([named], { kind });
   const names = named.exports.map(({ name }) => name);
   const [first] = names;
   if (kind === 'module')
@@ -52,56 +52,63 @@ if (!('${first}' in exports.default)) exports.default.${first} = exports.default
 }
 
 /** Generates the declaration file that tells TypeScript what importing a `.lua` file gives. */
-export function declarationText({ kind, exports }: NamedModule): string {
+export function generateDeclarationFile({ kind, exports }: NamedModule): string {
   const type = kind === 'script' ? 'ClientScript' : 'ClientFunction';
   const declarations = exports.map(
     ({ name, comment, signature }) =>
-      `${docComment(commentOf(comment))}export declare const ${name}: ${type}<${typesOf(signature, 'Word')}>;\n`,
+      `${docComment(extractLeadingComment(comment))}export declare const ${name}: ${type}<${formatTypeArguments(signature, 'Word')}>;\n`,
   );
-  const body = `import type { ${type}${exports.some(usesWord) ? ', Word' : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}${defaultDeclaration(kind, exports)}`;
-  return header(body, 'the script of the same name. Edit that') + body;
+  const body = `import type { ${type}${exports.some(usesWordType) ? ', Word' : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}${defaultDeclaration(kind, exports)}`;
+  return generateHeader(body, 'the script of the same name. Edit that') + body;
 }
 
-function defaultDeclaration(kind: NamedModule['kind'], exports: readonly Export[]): string {
+function defaultDeclaration(kind: NamedModule['kind'], exports: readonly ExportedFunction[]): string {
   if (kind === 'script') return `export default ${exports[0]?.name};\n`;
   const members = exports.map(({ name }) => `readonly ${name}: typeof ${name}`).join('; ');
   return `\ndeclare const $functions: { ${members} };\nexport default $functions;\n`;
 }
 
-const usesWord = ({ signature }: Export): boolean =>
+const usesWordType = ({ signature }: ExportedFunction): boolean =>
   signature.hasMoreArgs || signature.args.some(({ isNumber }) => !isNumber);
 
-function importOf(all: readonly NamedModule[], kind: ModuleKind): string {
+function generateImport(all: readonly NamedModule[], kind: ModuleKind): string {
   const names = [
     ...(all.some((each) => each.kind === 'library')
       ? [`defineLibrary${kind === 'commonjs' ? ':' : ' as'} $defineLibrary`]
       : []),
     ...(all.some((each) => each.kind === 'script') ? ['defineScript'] : []),
-    ...(kind === 'types' && all.some(({ exports }) => exports.some(usesWord)) ? ['type Word'] : []),
+    ...(kind === 'types' && all.some(({ exports }) => exports.some(usesWordType)) ? ['type Word'] : []),
   ].join(', ');
   return kind === 'commonjs'
     ? `const { ${names} } = require('tidelock/scripts');`
     : `import { ${names} } from 'tidelock/scripts';`;
 }
 
-function scriptText(script: NamedModule, format: ModuleFormat): string {
-  const each = script.exports[0] as Export;
+function generateScript(script: NamedModule, format: ModuleFormat): string {
+  const each = script.exports[0] as ExportedFunction;
   const fields = [
-    `name: ${quoted(script.file)},`,
+    `name: ${toStringLiteral(script.file)},`,
     ...parameterFields(each.signature),
     ...sourceFields(script),
   ];
   return (
-    exportText(each, { call: 'defineScript', type: 'ClientScript', fields }, format) +
-    aliasText(each, format.kind)
+    generateExport(each, { call: 'defineScript', type: 'ClientScript', fields }, format) +
+    generateAlias(each, format.kind)
   );
 }
 
-function libraryText(library: NamedModule, constant: string, format: ModuleFormat): string {
-  const fields = objectOf([`name: ${quoted(library.file)},`, ...sourceFields(library)]);
+function generateLibrary(library: NamedModule, constant: string, format: ModuleFormat): string {
+  const fields = formatObjectLiteral([`name: ${toStringLiteral(library.file)},`, ...sourceFields(library)]);
   const functions = library.exports.map((each) => {
-    const fields = [`name: ${quoted(each.versionedName ?? '')},`, ...parameterFields(each.signature)];
-    return exportText(each, { call: `${constant}.defineFunction`, type: 'ClientFunction', fields }, format);
+    const fields = [
+      `name: ${toStringLiteral(each.versionedName ?? '')},`,
+      ...parameterFields(each.signature),
+    ];
+    return generateExport(
+      each,
+      { call: `${constant}.defineFunction`, type: 'ClientFunction', fields },
+      format,
+    );
   });
   return [`const ${constant} = $defineLibrary(${fields});\n`, ...functions].join('\n');
 }
@@ -113,25 +120,25 @@ interface Definition {
   readonly fields: readonly string[];
 }
 
-function exportText(
-  { name, comment, signature }: Export,
+function generateExport(
+  { name, comment, signature }: ExportedFunction,
   { call, type, fields }: Definition,
   { kind, isStandalone }: ModuleFormat,
 ): string {
   const from = kind === 'types' || isStandalone ? '' : "import('tidelock/scripts').";
-  const types = `<${typesOf(signature, `${from}Word`)}>`;
+  const types = `<${formatTypeArguments(signature, `${from}Word`)}>`;
   const about = docComment([
-    ...commentOf(comment),
+    ...extractLeadingComment(comment),
     ...(kind === 'types' ? [] : [`@type {${from}${type}${types}}`]),
   ]);
-  if (kind === 'commonjs') return `${about}exports.${name} = ${call}(${objectOf(fields)});\n`;
+  if (kind === 'commonjs') return `${about}exports.${name} = ${call}(${formatObjectLiteral(fields)});\n`;
   // The inlined runtime has no types of its own.
   const [annotation, typeArguments] =
     kind !== 'types' ? ['', ''] : isStandalone ? [`: ${type}${types}`, ''] : ['', types];
-  return `${about}export const ${name}${annotation} = ${call}${typeArguments}(${objectOf(fields)});\n`;
+  return `${about}export const ${name}${annotation} = ${call}${typeArguments}(${formatObjectLiteral(fields)});\n`;
 }
 
-function aliasText({ name, alias }: Export, kind: ModuleKind): string {
+function generateAlias({ name, alias }: ExportedFunction, kind: ModuleKind): string {
   if (alias === undefined) return '';
   const assignment =
     kind === 'commonjs' ? `exports.${alias} = exports.${name}` : `export const ${alias} = ${name}`;
@@ -139,7 +146,7 @@ function aliasText({ name, alias }: Export, kind: ModuleKind): string {
 }
 
 function parameterFields({ keys, args, hasMoreKeys, requiredArgs }: Signature): readonly string[] {
-  const names = args.map(({ name }) => quoted(name)).join(', ');
+  const names = args.map(({ name }) => toStringLiteral(name)).join(', ');
   return [
     `keys: ${hasMoreKeys ? "'list'" : keys.length},`,
     ...(args.length > 0 ? [`requiredArgs: ${requiredArgs},`, `argNames: [${names}],`] : []),
@@ -155,7 +162,7 @@ function sourceFields(script: NamedModule): readonly string[] {
   ];
 }
 
-const objectOf = (fields: readonly string[]): string =>
+const formatObjectLiteral = (fields: readonly string[]): string =>
   `{\n${fields.map((field) => `  ${field}\n`).join('')}}`;
 
 function docComment(lines: readonly string[]): string {
@@ -163,17 +170,20 @@ function docComment(lines: readonly string[]): string {
 }
 
 /** Control characters must be escaped, or many tools would treat the module as a binary file. */
-const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f]/g;
+const CONTROL_CHARACTERS = /[\x00-\x08\x0b-\x1f\x7f]/g;
 
 function escapeForTemplate(text: string): string {
   const escaped = text.replace(/\\|`|\$\{/g, '\\$&');
-  return escaped.replace(CONTROLS, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  return escaped.replace(
+    CONTROL_CHARACTERS,
+    (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
 }
 
 /**
  * Extracts the script's leading comment, up to its first `@include`, without annotations and `tidelock:` directives.
  */
-function commentOf(text: string): readonly string[] {
+function extractLeadingComment(text: string): readonly string[] {
   const body = text.replace(/^#![^\n]*\n/, '');
   const long = /^\s*--\[(=*)\[(.*?)\]\1\]/s.exec(body)?.[2];
   const [short = ''] = /^(?:[ \t]*--(?!\[=*\[)[^\n]*(?:\n|$))*/.exec(body) ?? [];
@@ -182,12 +192,15 @@ function commentOf(text: string): readonly string[] {
   const kept = lines.slice(0, end < 0 ? undefined : end).filter((line) => !/^\s*(?:@|tidelock:)/.test(line));
   const indent = Math.min(...kept.filter((line) => line.trim() !== '').map((line) => line.search(/\S/)));
   const shown = kept.map((line) => line.slice(Number.isFinite(indent) ? indent : 0).trimEnd());
-  const comment = shown.join('\n').trim().replaceAll('*/', '* /').replace(CONTROLS, '');
+  const comment = shown.join('\n').trim().replaceAll('*/', '* /').replace(CONTROL_CHARACTERS, '');
   return comment === '' ? [] : comment.split('\n');
 }
 
 /** @param word the name of the type `Word` in the generated file */
-function typesOf({ keys, args, hasMoreKeys, hasMoreArgs, reply }: Signature, word: string): string {
+function formatTypeArguments(
+  { keys, args, hasMoreKeys, hasMoreArgs, reply }: Signature,
+  word: string,
+): string {
   const words = [
     ...(hasMoreKeys ? ['keys: readonly string[]'] : keys.map(({ name }) => `${name}: string`)),
     ...args.map(
@@ -205,10 +218,10 @@ function sourceMapEntries({ origins }: NamedModule): readonly string[] {
   return origins.flatMap(({ file, line }, i) => {
     const before = origins[i - 1];
     if (before?.file === file && before.line === line - 1) return [];
-    return [`{ from: ${i + 1}, file: ${quoted(file)}, line: ${line} }`];
+    return [`{ from: ${i + 1}, file: ${toStringLiteral(file)}, line: ${line} }`];
   });
 }
 
-function quoted(text: string): string {
+function toStringLiteral(text: string): string {
   return `'${text.replace(/['\\]/g, '\\$&')}'`;
 }

@@ -2,7 +2,7 @@
 import nodeModule, { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { LuaImporter, readImported } from './lua-import.ts';
+import { LuaImporter, readImportedScript } from './lua-import.ts';
 
 type LoadHook = (
   url: string,
@@ -38,7 +38,7 @@ function createCompiler(): (path: string, kind: 'module' | 'commonjs') => string
   return (path, kind) =>
     (importer ??= new LuaImporter(process.cwd(), { declarations: false })).load(
       path,
-      readImported(path),
+      readImportedScript(path),
       kind,
     );
 }

@@ -1,6 +1,6 @@
 /** The webpack loader for `.lua` files. */
 import { normalize } from 'node:path';
-import { LuaImporter, readImported } from './lua-import.ts';
+import { LuaImporter, readImportedScript } from './lua-import.ts';
 
 interface LoaderContext {
   readonly resourcePath: string;
@@ -11,6 +11,6 @@ interface LoaderContext {
 
 /** The loader. Its options are those of the other bundler plugins. @hidden */
 export default function luaLoader(this: LoaderContext): string {
-  const script = readImported(this.resourcePath, (path) => this.addDependency(normalize(path)));
+  const script = readImportedScript(this.resourcePath, (path) => this.addDependency(normalize(path)));
   return new LuaImporter(this.rootContext, this.getOptions()).load(this.resourcePath, script, 'module');
 }

@@ -6,7 +6,7 @@ import type { Plain, Word } from '../../embedded/engine/plain-reply.ts';
 import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */
-interface Views {
+interface ClientSpecificMembers {
   /** Only an Engine has this member. Testing for `callBuffer` alone isn't enough, because ioredis has that too. */
   ioredis?: unknown;
   callBuffer?(name: string, ...words: readonly Word[]): Plain<Buffer>;
@@ -19,7 +19,7 @@ interface Views {
   sendCommand?(...given: readonly unknown[]): Promise<unknown>;
   getSlotMaster?: unknown;
   readonly options?: { readonly legacyMode?: boolean };
-  readonly v4?: Views;
+  readonly v4?: ClientSpecificMembers;
 }
 
 interface EvalOptions {
@@ -33,19 +33,23 @@ interface EvalOptions {
 const [BULK, STATUS] = [36, 43];
 
 /** @throws TypeError if the client can't return Buffers */
-export function bufferView(client: ScriptClient): ScriptClient {
-  const views = (client ?? {}) as Views;
+export function withBufferReplies(client: ScriptClient): ScriptClient {
+  const views = (client ?? {}) as ClientSpecificMembers;
   if (views.ioredis !== undefined && views.callBuffer !== undefined)
-    return engineView(client, views.callBuffer.bind(client));
+    return engineWithBufferReplies(client, views.callBuffer.bind(client));
   if (views.withTypeMapping !== undefined) return views.withTypeMapping({ [BULK]: Buffer, [STATUS]: Buffer });
-  if ('evalSha' in views && views.sendCommand !== undefined) return viewOfVersion4(views) as ScriptClient;
+  if ('evalSha' in views && views.sendCommand !== undefined)
+    return nodeRedis4WithBufferReplies(views) as ScriptClient;
   const { evalshaBuffer, evalBuffer } = views;
   if (evalshaBuffer === undefined || evalBuffer === undefined)
     throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
   return { evalsha: evalshaBuffer.bind(client), eval: evalBuffer.bind(client) };
 }
 
-function engineView(engine: object, call: NonNullable<Views['callBuffer']>): ScriptClient {
+function engineWithBufferReplies(
+  engine: object,
+  call: NonNullable<ClientSpecificMembers['callBuffer']>,
+): ScriptClient {
   const run = (name: string) => (script: string, keys: readonly Word[], args: readonly Word[]) =>
     asBuffers(call(name, script, keys.length, ...keys, ...args));
   return {
@@ -62,7 +66,7 @@ export function asBuffers(reply: Plain<Buffer>): Plain<Buffer> {
   return Array.isArray(reply) ? reply.map(asBuffers) : reply;
 }
 
-function viewOfVersion4(client: Views): object {
+function nodeRedis4WithBufferReplies(client: ClientSpecificMembers): object {
   const isCluster = client.getSlotMaster !== undefined;
   const commands = client.options?.legacyMode === true ? (client.v4 ?? client) : client;
   const run =

@@ -2,7 +2,7 @@
  * Sends a script through any supported client: ioredis, iovalkey or node-redis (standalone, Sentinel or cluster),
  * Upstash, or an embedded Engine.
  */
-import { type EmbeddedEngine, evaluateIn } from '../../client/engine.ts';
+import { type EmbeddedEngine, evaluateInEngine } from '../../client/engine.ts';
 import type { Script } from '../../client/instance.ts';
 import { type EvalClient, rejectCallbackClient } from '../../client/ioredis.ts';
 import { evaluatorOf, type NodeRedisClient } from '../../client/node-redis.ts';
@@ -26,13 +26,13 @@ export type ScriptPipeline =
     };
 
 /** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
-export const asText = (words: KeysAndArguments['keys']): string[] => words as unknown as string[];
+export const castToStrings = (words: KeysAndArguments['keys']): string[] => words as unknown as string[];
 
 /**
  * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
  * valid UTF-8.
  */
-export function asJsonText(words: KeysAndArguments['keys']): string[] {
+export function buffersToStrings(words: KeysAndArguments['keys']): string[] {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return words.map((word) => (typeof word === 'string' ? word : decoder.decode(word)));
@@ -50,14 +50,14 @@ export async function runScript(
   script: Script,
   words: KeysAndArguments,
 ): Promise<unknown> {
-  const keys = asText(words.keys);
-  const args = asText(words.args);
+  const keys = castToStrings(words.keys);
+  const args = castToStrings(words.args);
   const { source, sha1 } = script;
   if (isUpstash(client))
-    return evaluateOnUpstash(client, script, [asJsonText(words.keys), asJsonText(words.args)]);
+    return evaluateOnUpstash(client, script, [buffersToStrings(words.keys), buffersToStrings(words.args)]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
-  if (isEngine(client)) return withNumbers(evaluateIn(client, script, words.keys, words.args));
-  if (!has(client, 'evalsha'))
+  if (isEngine(client)) return bigintsToNumbers(evaluateInEngine(client, script, words.keys, words.args));
+  if (!hasMethod(client, 'evalsha'))
     throw new TypeError(
       'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
     );
@@ -71,36 +71,37 @@ export async function runScript(
 }
 
 /** An Engine returns integers above 2^53 as bigints. Convert them to numbers, as the other clients do. */
-export function withNumbers(reply: unknown): unknown {
+export function bigintsToNumbers(reply: unknown): unknown {
   if (typeof reply === 'bigint') return Number(reply);
-  return Array.isArray(reply) ? reply.map(withNumbers) : reply;
+  return Array.isArray(reply) ? reply.map(bigintsToNumbers) : reply;
 }
 
 /** Queues a script in a pipeline or transaction. */
 export function queueScript(pipeline: ScriptPipeline, source: string, words: KeysAndArguments): void {
-  const keys = asText(words.keys);
-  const args = asText(words.args);
-  if (isUpstash(pipeline)) void pipeline.eval(source, asJsonText(words.keys), asJsonText(words.args));
-  else if (isMultiOfVersion4(pipeline)) queueInVersion4(pipeline, ['EVAL', source], words);
+  const keys = castToStrings(words.keys);
+  const args = castToStrings(words.args);
+  if (isUpstash(pipeline))
+    void pipeline.eval(source, buffersToStrings(words.keys), buffersToStrings(words.args));
+  else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], words);
   else if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });
   else (pipeline as Pick<EvalClient, 'eval'>).eval(source, keys.length, ...keys, ...args);
 }
 
 /** A transaction of node-redis 4. A cluster's takes the routing key first, so its `addCommand` has three parameters. */
-interface MultiOfVersion4 {
+interface NodeRedis4Multi {
   addCommand(...given: readonly unknown[]): unknown;
 }
 
-export function isMultiOfVersion4(pipeline: object): pipeline is MultiOfVersion4 {
-  return has(pipeline, 'commandsExecutor') && has(pipeline, 'addCommand');
+export function isNodeRedis4Multi(pipeline: object): pipeline is NodeRedis4Multi {
+  return hasMethod(pipeline, 'commandsExecutor') && hasMethod(pipeline, 'addCommand');
 }
 
 /**
  * Queues a raw command, because the methods of node-redis 4 don't route a script by its keys, take other arguments in
  * legacy mode, and lack `fCall` in 4.0.
  */
-export function queueInVersion4(
-  multi: MultiOfVersion4,
+export function queueInNodeRedis4(
+  multi: NodeRedis4Multi,
   head: readonly string[],
   { keys, args }: KeysAndArguments,
 ): void {
@@ -110,13 +111,13 @@ export function queueInVersion4(
 }
 
 export function isNodeRedis(client: ScriptClient): client is NodeRedisClient {
-  return has(client, 'evalSha');
+  return hasMethod(client, 'evalSha');
 }
 
 export function isEngine(client: ScriptClient): client is EmbeddedEngine {
-  return has(client, 'ioredis');
+  return hasMethod(client, 'ioredis');
 }
 
-export function has(client: unknown, method: string): boolean {
+export function hasMethod(client: unknown, method: string): boolean {
   return typeof (client as Record<string, unknown> | undefined)?.[method] === 'function';
 }

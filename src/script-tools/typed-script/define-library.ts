@@ -3,13 +3,13 @@
  * `tidelock bundle` and `.lua` imports generate these definitions, and give each version of a library its own names.
  */
 import { isError } from '../../base/error.ts';
-import { unversioned } from '../../base/library-version.ts';
+import { stripVersionSuffix } from '../../base/library-version.ts';
 import type { Word } from '../../embedded/engine/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
 import type { ScriptClient, ScriptPipeline } from './call.ts';
 import type { BufferReply, ScriptDefinition } from './define-script.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
-import { functionClient, queueFunctionCall, type Send } from './function-client.ts';
+import { type CommandSender, createFunctionClient, queueFunctionCall } from './function-client.ts';
 
 /** Describes a function library for `defineLibrary`. */
 export interface LibraryDefinition extends Pick<ScriptDefinition, 'name' | 'files'> {
@@ -83,7 +83,7 @@ export interface ClientFunction<Args extends readonly unknown[] = readonly Word[
 }
 
 /** How often one call may load the library. It takes a second time if somebody deletes the library in between. */
-const MAX_LOADS = 2;
+const MAX_LOAD_ATTEMPTS = 2;
 
 /**
  * Defines a function library by hand. Unlike generated code, it keeps the names in your source, so a server that already
@@ -114,43 +114,44 @@ export function defineLibrary(definition: LibraryDefinition): ClientLibrary {
     name,
     source,
     async load(client) {
-      const masters = functionClient(client).masters();
+      const masters = createFunctionClient(client).masters();
       const load =
-        loading.get(client) ?? loadOnAll(masters, { name, source }).finally(() => loading.delete(client));
+        loading.get(client) ??
+        loadOnAllMasters(masters, { name, source }).finally(() => loading.delete(client));
       loading.set(client, load);
       await load.catch((error: unknown) => Promise.reject(withSourcePositions(error, files)));
     },
     async deleteOtherVersions(client) {
       const deleted = await Promise.all(
-        functionClient(client)
+        createFunctionClient(client)
           .masters()
-          .map((send) => deleteOthers(send, name)),
+          .map((send) => deleteOtherVersions(send, name)),
       );
       return [...new Set(deleted.flat())].sort();
     },
-    defineFunction: (each) => functionOf(library, each, files),
+    defineFunction: (each) => createLibraryFunction(library, each, files),
   };
   return library;
 }
 
-function functionOf<Args extends readonly unknown[], Reply>(
+function createLibraryFunction<Args extends readonly unknown[], Reply>(
   library: ClientLibrary,
   definition: FunctionDefinition,
   files: readonly FilePart[],
 ): ClientFunction<Args, Reply> {
   const { name } = definition;
-  const expected = { ...definition, name: unversioned(name) ?? name };
+  const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);
   const send = async (client: ScriptClient, args: Args, wantsBuffers: boolean): Promise<unknown> => {
     const words = splitKeysAndArguments(expected, args);
-    const sender = functionClient(client);
+    const sender = createFunctionClient(client);
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
         return await sender.call(name, words, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);
-        if (loads === MAX_LOADS) throw loadError ?? error;
+        if (loads === MAX_LOAD_ATTEMPTS) throw loadError ?? error;
       }
       // A master that is down must not fail calls for keys on the others, so a load error only counts if it mattered.
       loadError = await library.load(client).catch((error: unknown) => error);
@@ -169,8 +170,8 @@ const hasMessage = (error: unknown, message: string): boolean => isError(error) 
 const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Function not found');
 
 /** Waits for every master, and then throws the first error. */
-async function loadOnAll(
-  masters: readonly Send[],
+async function loadOnAllMasters(
+  masters: readonly CommandSender[],
   { name, source }: Pick<ClientLibrary, 'name' | 'source'>,
 ): Promise<void> {
   const results = await Promise.allSettled(masters.map((send) => send(['FUNCTION', 'LOAD', source])));
@@ -179,8 +180,8 @@ async function loadOnAll(
       throw result.reason;
 }
 
-async function deleteOthers(send: Send, name: string): Promise<readonly string[]> {
-  const stem = unversioned(name);
+async function deleteOtherVersions(send: CommandSender, name: string): Promise<readonly string[]> {
+  const stem = stripVersionSuffix(name);
   if (stem === undefined) return [];
   const listed = (await send([
     'FUNCTION',
@@ -188,7 +189,7 @@ async function deleteOthers(send: Send, name: string): Promise<readonly string[]
     'LIBRARYNAME',
     `${stem}__*`,
   ])) as readonly LibraryListEntry[];
-  const others = listed.map(nameOf).filter((other) => other !== name && unversioned(other) === stem);
+  const others = listed.map(nameOf).filter((other) => other !== name && stripVersionSuffix(other) === stem);
   for (const other of others)
     await send(['FUNCTION', 'DELETE', other]).catch((error: unknown) => {
       if (!hasMessage(error, 'ERR Library not found')) throw error;

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Word } from '../../embedded/engine/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
-import { bufferView } from './buffer-view.ts';
+import { withBufferReplies } from './buffer-view.ts';
 import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from './call.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 
@@ -137,7 +137,7 @@ export function defineScript<Args extends readonly unknown[] = readonly Word[], 
     }
   };
   const run = (client: ScriptClient, ...args: Args) => send(client, args);
-  const buffer = async (client: ScriptClient, ...args: Args) => send(bufferView(client), args);
+  const buffer = async (client: ScriptClient, ...args: Args) => send(withBufferReplies(client), args);
   const addTo = (pipeline: ScriptPipeline, ...args: Args): void =>
     queueScript(pipeline, source, splitKeysAndArguments(definition, args));
   Object.defineProperty(run, 'sha1', { get: () => sent.sha1, enumerable: true });

@@ -14,7 +14,7 @@ export interface FilePart {
   readonly line: number;
 }
 
-const SCRIPT_POSITION = /\buser_(?:script|function):(\d+)/g;
+const SCRIPT_POSITION_PATTERN = /\buser_(?:script|function):(\d+)/g;
 
 /**
  * Rewrites the positions in an error. It modifies the error in place, because clients and their users recognise errors
@@ -23,7 +23,7 @@ const SCRIPT_POSITION = /\buser_(?:script|function):(\d+)/g;
 export function withSourcePositions(error: unknown, parts: readonly FilePart[]): unknown {
   if (!isError(error)) return error;
   const { message, stack } = error;
-  const placed = message.replace(SCRIPT_POSITION, (_, line) => formatPosition(Number(line), parts));
+  const placed = message.replace(SCRIPT_POSITION_PATTERN, (_, line) => formatPosition(Number(line), parts));
   if (placed === message) return error;
   try {
     error.message = placed;

@@ -3,35 +3,35 @@ import { rejectCallbackClient } from '../../client/ioredis.ts';
 import { isUpstash, send as sendToUpstash, type UpstashClient } from '../../client/upstash.ts';
 import type { Plain } from '../../embedded/engine/plain-reply.ts';
 import type { KeysAndArguments } from './argument.ts';
-import { asBuffers, bufferView } from './buffer-view.ts';
+import { asBuffers, withBufferReplies } from './buffer-view.ts';
 import {
-  asJsonText,
-  asText,
-  has,
+  bigintsToNumbers,
+  buffersToStrings,
+  castToStrings,
+  hasMethod,
   isEngine,
-  isMultiOfVersion4,
   isNodeRedis,
-  queueInVersion4,
+  isNodeRedis4Multi,
+  queueInNodeRedis4,
   type ScriptClient,
-  withNumbers,
 } from './call.ts';
 
 /** Sends a command to one server. */
-export type Send = (words: readonly string[]) => Promise<unknown>;
+export type CommandSender = (words: readonly string[]) => Promise<unknown>;
 
 export interface FunctionClient {
   /** @param wantsBuffers whether strings in the reply should be Buffers */
   call(name: string, words: KeysAndArguments, wantsBuffers: boolean): Promise<unknown>;
   /** Returns a sender for each master that the client knows. Replicas get their libraries by replication. */
-  masters(): readonly Send[];
+  masters(): readonly CommandSender[];
 }
 
 /** @throws TypeError if `client` is not a supported client */
-export function functionClient(client: ScriptClient): FunctionClient {
+export function createFunctionClient(client: ScriptClient): FunctionClient {
   if (isUpstash(client)) return fromUpstash(client);
   if (isNodeRedis(client)) return fromNodeRedis(client as unknown as NodeRedis);
   if (isEngine(client)) return fromEngine(client as unknown as Engine);
-  if (!has(client, 'fcall'))
+  if (!hasMethod(client, 'fcall'))
     throw new TypeError(
       'the first argument must be a client: ioredis (5 or later), node-redis (4 or later), @upstash/redis or an Engine',
     );
@@ -50,7 +50,7 @@ function fromUpstash(client: UpstashClient): FunctionClient {
     call: async (name, words, wantsBuffers) => {
       if (wantsBuffers)
         throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
-      return sendToUpstash(client, ['FCALL', name, ...asJsonText(withKeyCount(words))]);
+      return sendToUpstash(client, ['FCALL', name, ...buffersToStrings(withKeyCount(words))]);
     },
     masters: () => [(words) => sendToUpstash(client, words)],
   };
@@ -65,7 +65,9 @@ function fromEngine(engine: Engine): FunctionClient {
   return {
     call: async (name, words, wantsBuffers) => {
       const request = ['FCALL', name, ...withKeyCount(words)];
-      return withNumbers(wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request));
+      return bigintsToNumbers(
+        wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request),
+      );
     },
     masters: () => [async (words) => engine.call(...words)],
   };
@@ -101,28 +103,28 @@ interface NodeRedis {
 
 function fromNodeRedis(given: NodeRedis): FunctionClient {
   const client = given.options?.legacyMode === true ? (given.v4 ?? given) : given;
-  const isCluster = has(given, 'getSlotMaster');
+  const isCluster = hasMethod(given, 'getSlotMaster');
   const sendTo =
-    (node: () => NodeRedis | Promise<NodeRedis>, ...before: readonly unknown[]): Send =>
+    (node: () => NodeRedis | Promise<NodeRedis>, ...before: readonly unknown[]): CommandSender =>
     async (words) =>
       (await node()).sendCommand(...before, [...words]);
   return {
     call: (name, words, wantsBuffers) => {
       // Version 4 has no type mapping, and its first releases have no `fCall` either.
-      if (!has(client, 'withTypeMapping')) {
+      if (!hasMethod(client, 'withTypeMapping')) {
         const route = isCluster ? [words.keys[0], false] : [];
         return client.sendCommand(...route, ['FCALL', name, ...withKeyCount(words)], {
           returnBuffers: wantsBuffers,
         });
       }
       const view = wantsBuffers
-        ? (bufferView(client as unknown as ScriptClient) as unknown as NodeRedis)
+        ? (withBufferReplies(client as unknown as ScriptClient) as unknown as NodeRedis)
         : client;
-      return view.fCall(name, { keys: asText(words.keys), arguments: asText(words.args) });
+      return view.fCall(name, { keys: castToStrings(words.keys), arguments: castToStrings(words.args) });
     },
     masters: () => {
       if (!isCluster)
-        return [has(client, 'getMasterNode') ? sendTo(() => client, false) : sendTo(() => client)];
+        return [hasMethod(client, 'getMasterNode') ? sendTo(() => client, false) : sendTo(() => client)];
       const nodes = client.masters?.map((node) => sendTo(() => client.nodeClient(node)));
       return nodes ?? client.getMasters().map((node) => sendTo(() => node.client));
     },
@@ -131,10 +133,13 @@ function fromNodeRedis(given: NodeRedis): FunctionClient {
 
 /** Queues FCALL in a pipeline or transaction of ioredis or node-redis. */
 export function queueFunctionCall(pipeline: object, name: string, words: KeysAndArguments): void {
-  if (isMultiOfVersion4(pipeline)) queueInVersion4(pipeline, ['FCALL', name], words);
-  else if (has(pipeline, 'fCall'))
-    void (pipeline as NodeRedis).fCall(name, { keys: asText(words.keys), arguments: asText(words.args) });
-  else if (has(pipeline, 'fcall') && !isUpstash(pipeline))
+  if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], words);
+  else if (hasMethod(pipeline, 'fCall'))
+    void (pipeline as NodeRedis).fCall(name, {
+      keys: castToStrings(words.keys),
+      arguments: castToStrings(words.args),
+    });
+  else if (hasMethod(pipeline, 'fcall') && !isUpstash(pipeline))
     void (pipeline as Ioredis).fcall(name, ...withKeyCount(words));
   else
     throw new TypeError(

@@ -17,7 +17,7 @@ export type Caller = 'redis-client' | 'trusted' | 'unknown';
  * frame without having found a client's connection code means that Node or the library called application code, so the
  * application opened the socket.
  */
-const CALLING_FILE = /^node:|\/built\/|\/dist\/lib\//;
+const CALLER_FILE_PATTERN = /^node:|\/built\/|\/dist\/lib\//;
 /** The number of stack frames to inspect. It leaves room for spies and instrumentation that wrap `net.connect`. */
 const MAX_FRAMES = 12;
 
@@ -27,8 +27,8 @@ export function identifyCaller(hook: CallableFunction): Caller {
   for (const frame of frames) {
     const file = fileOf(frame);
     const name = frame.getFunctionName() ?? '';
-    if (CLIENT_LIBRARIES.some((library) => library.connectsIn(file, name))) return 'redis-client';
-    if (CALLING_FILE.test(file)) break;
+    if (CLIENT_LIBRARIES.some((library) => library.isConnectFrame(file, name))) return 'redis-client';
+    if (CALLER_FILE_PATTERN.test(file)) break;
   }
   const file = fileOf(frames[0]);
   const ownFile = fileOf(captureFrames(captureFrames, 1)[0]);

@@ -9,7 +9,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
-import { connectionRefused } from '../../embedded/network/refused-connection.ts';
+import { connectionRefusedError } from '../../embedded/network/refused-connection.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './base/address.ts';
 import { mainGlobal, oncePerProcess } from './base/realm.ts';
 import { findExclusiveRouter, findRegistration } from './base/registration.ts';
@@ -22,7 +22,7 @@ type Chunks = readonly { readonly chunk: string | Uint8Array; readonly encoding:
 type Done = (error?: Error | null) => void;
 
 /** The sockets of unrecognised clients under `tidelock/register`, until their protocol is known. */
-type Watched = WeakMap<Socket, { readonly address: Address; readonly router: AddressRouter }>;
+type WatchedSockets = WeakMap<Socket, { readonly address: Address; readonly router: AddressRouter }>;
 
 const REDIS_PORT = 6379;
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
@@ -33,7 +33,7 @@ const PING = /^\*1\r\n\$4\r\nping\r\n$/i;
 
 export function hookSockets(): void {
   oncePerProcess('sockets', () => {
-    const watched: Watched = new WeakMap();
+    const watched: WatchedSockets = new WeakMap();
     const connectPlain = net.connect as Connect;
     const connect = intercept(connectPlain, connectPlain, watched);
     Object.assign(net, { connect, createConnection: connect });
@@ -43,7 +43,7 @@ export function hookSockets(): void {
   });
 }
 
-function intercept(original: Connect, connectPlain: Connect, watched: Watched): Connect {
+function intercept(original: Connect, connectPlain: Connect, watched: WatchedSockets): Connect {
   const redirect = (options: SocketOptions, route: Route, args: readonly unknown[]): Socket => {
     const target = route(options);
     const socket =
@@ -57,7 +57,7 @@ function intercept(original: Connect, connectPlain: Connect, watched: Watched): 
   return function connect(...args) {
     const options = readArguments(args);
     const exclusive = findExclusiveRouter();
-    exclusive?.willConnect();
+    exclusive?.onBeforeConnect();
     if (exclusive !== undefined) {
       const isRedis = ROUTE in options || Number(options.port) === REDIS_PORT;
       if (isRedis || identifyCaller(connect) === 'redis-client') {
@@ -88,13 +88,13 @@ function readArguments([first, second]: readonly unknown[]): SocketOptions {
 /** Rewrites a connection error to show the address that the client asked for, instead of our internal Unix socket. */
 function nameRequestedAddress(error: NodeJS.ErrnoException, options: ConnectOptions): void {
   if (error.syscall !== 'connect' || !(error.code === 'ECONNREFUSED' || error.code === 'ENOENT')) return;
-  const refusal = connectionRefused(options);
+  const refusal = connectionRefusedError(options);
   const stack = error.stack?.replace(error.message, refusal.message);
   Object.assign(error, refusal, { message: refusal.message, stack });
 }
 
 /** Patches the methods below `socket.write`, which spies and tracers may wrap for themselves. */
-function hookWrites(watched: Watched): void {
+function hookWrites(watched: WatchedSockets): void {
   const { prototype } = net.Socket;
   const { _write: write, _writev: writeMany } = prototype;
   const isTaken = (socket: Socket, chunks: Chunks, done: Done): boolean => {
@@ -102,7 +102,7 @@ function hookWrites(watched: Watched): void {
       done();
       return true;
     }
-    const refusal = findRefusal(socket, chunks, watched);
+    const refusal = findBlockedWriteError(socket, chunks, watched);
     if (refusal !== undefined) done(refusal);
     return refusal !== undefined;
   };
@@ -121,12 +121,13 @@ function isDiverted(socket: Socket, chunks: Chunks): boolean {
   if (router === undefined || Reflect.get(socket, 'server') || '_isStdio' in socket || !socket.readable)
     return false;
   return (
-    (router.hasDiverted(socket) || RESP_COMMAND.test(readHead(chunks))) && router.divert(socket, join(chunks))
+    (router.hasDiverted(socket) || RESP_COMMAND.test(readHead(chunks))) &&
+    router.divert(socket, concatChunks(chunks))
   );
 }
 
 /** Returns an error if a client that can't be redirected, such as a bundled ioredis, writes to a real server. */
-function findRefusal(socket: Socket, chunks: Chunks, watched: Watched): Error | undefined {
+function findBlockedWriteError(socket: Socket, chunks: Chunks, watched: WatchedSockets): Error | undefined {
   const watch = watched.get(socket);
   if (watch === undefined) return undefined;
   const head = readHead(chunks);
@@ -135,7 +136,7 @@ function findRefusal(socket: Socket, chunks: Chunks, watched: Watched): Error | 
   const { address, router } = watch;
   if (!RESP_COMMAND.test(head)) return undefined;
   const isAllowed = router.isReal(address) || router.listensAt(address) || isServedByThisProcess(address);
-  return isAllowed ? undefined : new Error(explainRefusal(normalizeAddress(address)));
+  return isAllowed ? undefined : new Error(describeBlockedConnection(normalizeAddress(address)));
 }
 
 function readHead(chunks: Chunks): string {
@@ -149,7 +150,7 @@ function readHead(chunks: Chunks): string {
   return heads.join('');
 }
 
-function join(chunks: Chunks): Buffer {
+function concatChunks(chunks: Chunks): Buffer {
   return Buffer.concat(
     chunks.map(({ chunk, encoding }) => (typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)),
   );
@@ -171,7 +172,7 @@ function isServedByThisProcess(address: Address): boolean {
   });
 }
 
-function explainRefusal(address: string): string {
+function describeBlockedConnection(address: string): string {
   return (
     `tidelock/register blocked a Redis command to the real server at ${address}. ` +
     'It cannot redirect this client, which is bundled or is not ioredis, iovalkey or node-redis. ' +

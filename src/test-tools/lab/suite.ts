@@ -3,13 +3,13 @@
  * search. A violation fails its test with the smallest run that shows it and a command to reproduce it.
  */
 import { writeFileSync } from 'node:fs';
-import { recogniseCopies } from '../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { loadFastCheck } from '../../base/peer/fast-check.ts';
 import type { LabAdapter, Level } from './adapter/adapter.ts';
 import { CHECKERS, checkHistory } from './check/check-run.ts';
 import type { GuaranteeName } from './check/guarantee/violation.ts';
-import { LINEARIZABLE } from './check/linear/linearizable.ts';
+import { LINEARIZABILITY_DESCRIPTION } from './check/linear/linearizable.ts';
 import { renderReport } from './picture/page.ts';
 import type { CheckedRun } from './picture/run-section.ts';
 import { directoryOf } from './run/run.ts';
@@ -18,7 +18,7 @@ import { type Finding, repeat, type SearchResult, search } from './search/search
 import { type SpaceChanges, SUITE_ASSUMPTIONS } from './search/space.ts';
 import { type Replay, writeToken } from './search/token.ts';
 import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
-import { tellStory, writeStory } from './story/story.ts';
+import { formatStory, tellStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
 import { createTestReplayCommand, REPLAY_VARIABLE, readEnvironment } from './suite/environment.ts';
 
@@ -94,7 +94,7 @@ export interface SuiteOptions {
   readonly html?: string;
 }
 
-const OPTIONS: Readonly<Record<keyof SuiteOptions, true>> = {
+const OPTION_NAMES: Readonly<Record<keyof SuiteOptions, true>> = {
   seconds: true,
   seeds: true,
   seed: true,
@@ -107,9 +107,9 @@ const OPTIONS: Readonly<Record<keyof SuiteOptions, true>> = {
   html: true,
 };
 
-const SECONDS = 10;
+const DEFAULT_SEARCH_SECONDS = 10;
 /** Added to each test's timeout, to leave time for shrinking. */
-const SHRINKING_MS = 120_000;
+const SHRINK_ALLOWANCE_MS = 120_000;
 const MS_PER_S = 1_000;
 
 /**
@@ -129,8 +129,8 @@ const MS_PER_S = 1_000;
  * ```
  */
 export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {}): void {
-  checkOptions(options, Object.keys(OPTIONS), { what: 'lockSafetySuite' });
-  const misplaced = Object.keys(OPTIONS).find((name) => Object.hasOwn(adapter, name));
+  checkOptions(options, Object.keys(OPTION_NAMES), { ownerName: 'lockSafetySuite' });
+  const misplaced = Object.keys(OPTION_NAMES).find((name) => Object.hasOwn(adapter, name));
   if (misplaced !== undefined)
     throw new TypeError(
       `'${misplaced}' is an option of the suite, not of the adapter. Pass it in the second argument: lockSafetySuite(adapter, { ${misplaced}: … })`,
@@ -143,8 +143,8 @@ export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {})
     replayCommand: createTestReplayCommand(lockSafetySuite),
   };
   runner.describe(`${adapter.name} in the lab`, () => {
-    if (asked.replay === undefined) defineSearch(suite, runner);
-    else defineReplay(suite, runner, asked.replay);
+    if (asked.replay === undefined) defineSearchTests(suite, runner);
+    else defineReplayTest(suite, runner, asked.replay);
   });
 }
 
@@ -154,19 +154,19 @@ interface Suite {
   readonly replayCommand: ReplayCommand;
 }
 
-function defineSearch(suite: Suite, runner: TestRunner): void {
-  const { seconds = SECONDS } = suite.options;
+function defineSearchTests(suite: Suite, runner: TestRunner): void {
+  const { seconds = DEFAULT_SEARCH_SECONDS } = suite.options;
   let searching: Promise<SearchResult> | undefined;
   for (const [promise, about] of listGuarantees())
     runner.it(
       `${promise}: ${about}`,
       async () => {
-        searching ??= searchFor(suite);
+        searching ??= runSearch(suite);
         const { findings } = await searching;
         const broken = findings.find((finding) => finding.promise === promise);
         if (broken !== undefined) throw new GuaranteeViolation(broken, suite.replayCommand);
       },
-      seconds * MS_PER_S + SHRINKING_MS,
+      seconds * MS_PER_S + SHRINK_ALLOWANCE_MS,
     );
 }
 
@@ -174,7 +174,7 @@ function defineSearch(suite: Suite, runner: TestRunner): void {
  * Defines a single test that replays the run. If the replay token is for another library, the test does nothing, and
  * its title says why.
  */
-function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
+function defineReplayTest(suite: Suite, runner: TestRunner, replay: Replay): void {
   const { adapter, options, replayCommand: command } = suite;
   if (replay.library !== adapter.name) {
     runner.it(`is not replayed: ${REPLAY_VARIABLE} is for ${replay.library}`, async () => {});
@@ -191,7 +191,7 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
       command,
     );
   };
-  runner.it(`upholds its guarantees in the run from ${REPLAY_VARIABLE}`, body, SHRINKING_MS);
+  runner.it(`upholds its guarantees in the run from ${REPLAY_VARIABLE}`, body, SHRINK_ALLOWANCE_MS);
 }
 
 /**
@@ -201,7 +201,7 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
  */
 export class GuaranteeViolation extends Error {
   static {
-    recogniseCopies(GuaranteeViolation, 'BrokenPromise');
+    enableCrossCopyInstanceof(GuaranteeViolation, 'BrokenPromise');
   }
   override readonly name = 'BrokenPromise';
   /** The replay token of the failing run. */
@@ -212,7 +212,7 @@ export class GuaranteeViolation extends Error {
   /** @param command builds the command that reproduces the run; by default, `tidelock lab replay TOKEN` */
   constructor(finding: Pick<Finding, 'history' | 'judged' | 'token' | 'promise'>, command = replayCommand) {
     const { history, judged } = finding;
-    const story = writeStory(tellStory(history, judged));
+    const story = formatStory(tellStory(history, judged));
     super(`${writeTimeline(history, judged, { replayCommand: command })}\n${story}`);
     this.token = finding.token;
     this.promise = finding.promise;
@@ -233,13 +233,13 @@ export const BrokenPromise = GuaranteeViolation;
 export type BrokenPromise = GuaranteeViolation;
 
 function listGuarantees(): readonly (readonly [GuaranteeName, string])[] {
-  const all = CHECKERS.map(({ promise, about }) => [promise, about] as const);
-  return [...all, ['linearizable', LINEARIZABLE]];
+  const all = CHECKERS.map(({ guarantee, description }) => [guarantee, description] as const);
+  return [...all, ['linearizable', LINEARIZABILITY_DESCRIPTION]];
 }
 
-async function searchFor(suite: Suite): Promise<SearchResult> {
+async function runSearch(suite: Suite): Promise<SearchResult> {
   const { adapter, options } = suite;
-  const { seconds = SECONDS, seeds, seed, level, space, shrinkRuns } = options;
+  const { seconds = DEFAULT_SEARCH_SECONDS, seeds, seed, level, space, shrinkRuns } = options;
   const result = await search({
     adapter,
     planOf: planner(await loadFastCheck(), { ...space, assume: { ...SUITE_ASSUMPTIONS, ...space?.assume } }),

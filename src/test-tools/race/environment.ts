@@ -3,10 +3,10 @@ import { relative, sep } from 'node:path';
 import { dateNow } from '../../base/event-loop.ts';
 import { isUserFrame, parseFrames } from './runtime/source-line.ts';
 
-const VARIABLE = 'TIDELOCK_ORDER';
+const SCHEDULE_VARIABLE = 'TIDELOCK_ORDER';
 
-export function readOrderVariable(): string | undefined {
-  return process.env[VARIABLE] || undefined;
+export function readScheduleVariable(): string | undefined {
+  return process.env[SCHEDULE_VARIABLE] || undefined;
 }
 
 /**
@@ -15,13 +15,13 @@ export function readOrderVariable(): string | undefined {
  */
 export function explainReplayMismatch(code: string, error: { readonly reason: string }): RangeError {
   return new RangeError(
-    `${VARIABLE}=${code} cannot be replayed in this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,
+    `${SCHEDULE_VARIABLE}=${code} cannot be replayed in this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,
     { cause: error },
   );
 }
 
 /** The environment variables that the application sees. */
-export function environment(): NodeJS.ProcessEnv {
+export function applicationEnv(): NodeJS.ProcessEnv {
   return process.env;
 }
 
@@ -90,7 +90,9 @@ export function quoteForShell(code: string): string {
 /** @param stack the stack of the call to `explore`, whose outermost frame in the user's code is the test file */
 export function replayCommand(code: string, stack: string): string {
   const assignment =
-    process.platform === 'win32' ? `$env:${VARIABLE}='${code}';` : `${VARIABLE}=${quoteForShell(code)}`;
+    process.platform === 'win32'
+      ? `$env:${SCHEDULE_VARIABLE}='${code}';`
+      : `${SCHEDULE_VARIABLE}=${quoteForShell(code)}`;
   const frame = parseFrames(stack).findLast(isUserFrame);
   if (frame === undefined) return assignment;
   const path = relative(process.cwd(), frame.file).replaceAll(sep, '/');

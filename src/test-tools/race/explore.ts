@@ -3,10 +3,10 @@ import { dirname } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { RedisClientType } from 'redis';
 import {
-  environment,
+  applicationEnv,
   explainReplayMismatch,
   isPinnedTime,
-  readOrderVariable,
+  readScheduleVariable,
   readTestClock,
   readTestTimeoutMs,
   replayCommand,
@@ -14,22 +14,22 @@ import {
 } from './environment.ts';
 import { ModuleLoader } from './load/fresh-module.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
-import { findGaps, type Gaps } from './report/coverage.ts';
+import { findSearchCaveats, type SearchCaveats } from './report/coverage.ts';
 import { describeGuess } from './report/guess.ts';
 import { drawSchedule } from './report/picture.ts';
 import { describeRun, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
-import { printTable } from './report/table-text.ts';
+import { formatTable } from './report/table-text.ts';
 import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/source-line.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
-import { formatCode, parseCode } from './schedule/replay-code.ts';
+import { formatReplayCode, parseReplayCode } from './schedule/replay-code.ts';
 import { Sandbox } from './schedule/sandbox.ts';
 import { Budget } from './search/budget.ts';
 import { type Coverage, Explorer } from './search/explorer.ts';
 import { ScheduleMismatch } from './search/replay.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts';
-import { addStartTime, findRoundStart, replayCode } from './search/start-time.ts';
+import { addStartTime, findRoundStartTime, runReplayCode } from './search/start-time.ts';
 
 /** The result of {@link explore} when it found no race condition. */
 export interface Exploration {
@@ -104,16 +104,16 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
   const call = { stack: '' };
   Error.captureStackTrace(call, explore);
   const { stack } = call;
-  return oneAtATime(() => exploreInSandbox(options, stack));
+  return runExclusively(() => exploreInSandbox(options, stack));
 }
 
-const QUEUE = Symbol.for('tidelock.race');
-const globalState = globalThis as { [QUEUE]?: Promise<unknown> };
+const QUEUE_KEY = Symbol.for('tidelock.race');
+const globalState = globalThis as { [QUEUE_KEY]?: Promise<unknown> };
 
 /** Queues explorations, because each one takes over the clock of the whole process. */
-function oneAtATime<Result>(work: () => Promise<Result>): Promise<Result> {
-  const own = (globalState[QUEUE] ?? Promise.resolve()).then(work, work);
-  globalState[QUEUE] = own;
+function runExclusively<Result>(work: () => Promise<Result>): Promise<Result> {
+  const own = (globalState[QUEUE_KEY] ?? Promise.resolve()).then(work, work);
+  globalState[QUEUE_KEY] = own;
   return own;
 }
 
@@ -121,16 +121,16 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
   const { load, faults = [], sharesClient = false, seconds, schedules } = options;
   const budget = new Budget({ seconds, schedules, timeoutMs: readTestTimeoutMs() });
   const given = options.schedule ?? options.order;
-  const schedule = given ?? readOrderVariable();
-  const code = schedule === undefined ? undefined : parseCode(schedule);
-  const loader = load === undefined ? undefined : new ModuleLoader(load, environment());
+  const schedule = given ?? readScheduleVariable();
+  const code = schedule === undefined ? undefined : parseReplayCode(schedule);
+  const loader = load === undefined ? undefined : new ModuleLoader(load, applicationEnv());
   const mapper: SourceMapper = (frame) => loader?.mapToSource(frame);
   const hasReplica = faults.includes('lag') || schedule?.includes('~') === true;
   const nowMs = readTestClock();
   const sandbox = await Sandbox.open({
     hasReplica,
     sharesClient,
-    environment: environment(),
+    environment: applicationEnv(),
     nowMs,
     restoresDatabase: options.restoreDatabase === true,
     comparesRows: options.finally === undefined && options.always === undefined,
@@ -144,13 +144,20 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     // connect to a real server.
     await loader?.prepare();
     const runner = new Runner(sandbox, createScenario(options, sandbox, loader), budget);
-    const context = { options, runner, stack, mapper, tried: 1, isPinned: isPinnedTime(nowMs) };
+    const context = {
+      options,
+      runner,
+      stack,
+      mapper,
+      triedScheduleCount: 1,
+      isStartTimePinned: isPinnedTime(nowMs),
+    };
     if (code === undefined) return await search(context);
-    const run = await replayCode(new Explorer(runner), runner, code).catch((error: unknown) => {
+    const run = await runReplayCode(new Explorer(runner), runner, code).catch((error: unknown) => {
       const isFromVariable = given === undefined && error instanceof ScheduleMismatch;
       throw isFromVariable ? explainReplayMismatch(schedule as string, error) : error;
     });
-    if (run.problem === undefined) return concludeReplay(`the order ${schedule}`, context);
+    if (run.problem === undefined) return createReplayResult(`the order ${schedule}`, context);
     const pinned = code.startMs === undefined ? '' : `@${code.startMs}`;
     throw createRaceFound(run, pinned + formatRun(run, runner), context);
   } finally {
@@ -164,9 +171,9 @@ interface ReportContext {
   /** The stack of the call to `explore`. */
   readonly stack: string;
   readonly mapper: SourceMapper;
-  readonly tried: number;
+  readonly triedScheduleCount: number;
   /** Whether the test has chosen the time at which the clock starts. */
-  readonly isPinned: boolean;
+  readonly isStartTimePinned: boolean;
   /** Describes the schedule that made the search start again at a round time. */
   readonly rollover?: string;
 }
@@ -175,23 +182,23 @@ async function search(given: ReportContext): Promise<Exploration> {
   const { runner } = given;
   const explorer = new Explorer(runner);
   const result = await explorer.search();
-  const context = { ...given, tried: runner.budget.used };
-  const suspect = 'moves' in result ? result : runner.excused?.run;
+  const context = { ...given, triedScheduleCount: runner.budget.scheduleCount };
+  const suspect = 'moves' in result ? result : runner.excusedRun?.run;
   // An endless schedule is slow to replay, and is endless whenever it starts.
   if (suspect !== undefined && suspect.moves.length < MAX_MOVES) {
     const code = formatRun(suspect, runner);
-    const roundMs = await findRoundStart(explorer, runner, suspect, code);
+    const roundMs = await findRoundStartTime(explorer, runner, suspect, code);
     if (roundMs !== undefined) {
       const rollover = given.rollover ?? describeRollover(code, roundMs, given);
-      return search({ ...given, rollover, runner: runner.startAgainAt(roundMs) });
+      return search({ ...given, rollover, runner: runner.withStartTime(roundMs) });
     }
   }
-  if (!('moves' in result)) return conclude(result, context);
+  if (!('moves' in result)) return createSearchResult(result, context);
   throw createRaceFound(result, await addStartTime(explorer, runner, formatRun(result, runner)), context);
 }
 
 function describeRollover(code: string, roundMs: number, { runner, stack }: ReportContext): string {
-  const { startMs } = runner.sandbox.stage;
+  const { startMs } = runner.sandbox.runtime;
   const [start, round] = [startMs, roundMs].map((ms) => new Date(ms).toISOString());
   return (
     `it started again at ${round}, because a schedule that starts at ${start} may fail when the clock advances ` +
@@ -200,63 +207,73 @@ function describeRollover(code: string, roundMs: number, { runner, stack }: Repo
   );
 }
 
-function conclude(coverage: Coverage, context: ReportContext): Exploration {
-  const { runner, rollover, isPinned } = context;
-  let { gaps, doubts } = findGaps(runner, coverage);
+function createSearchResult(coverage: Coverage, context: ReportContext): Exploration {
+  const { runner, rollover, isStartTimePinned } = context;
+  let { incompleteReasons, warnings } = findSearchCaveats(runner, coverage);
   // A pinned time is part of the test. With the real clock, `isComplete` must not depend on when the test runs.
-  if (rollover !== undefined && isPinned) gaps = [...gaps, rollover];
-  else if (rollover !== undefined) doubts = [...doubts, rollover];
-  const preemptions = Math.max(0, coverage.memoryBound);
+  if (rollover !== undefined && isStartTimePinned) incompleteReasons = [...incompleteReasons, rollover];
+  else if (rollover !== undefined) warnings = [...warnings, rollover];
+  const preemptions = Math.max(0, coverage.sharedMemoryBound);
   const bound = Number.isFinite(preemptions)
     ? `, with up to ${preemptions} preemptions for races on shared variables`
     : '';
-  return createResult({ gaps, doubts, preemptions, summary: `all orders${bound}` }, context);
+  return createResult({ incompleteReasons, warnings, preemptions, summary: `all orders${bound}` }, context);
 }
 
-function concludeReplay(summary: string, context: ReportContext): Exploration {
-  const { excused } = context.runner;
-  const gaps = excused === undefined ? [] : [describeGuess(excused)];
-  return createResult({ gaps, doubts: [], preemptions: Number.POSITIVE_INFINITY, summary }, context);
+function createReplayResult(summary: string, context: ReportContext): Exploration {
+  const { excusedRun } = context.runner;
+  const incompleteReasons = excusedRun === undefined ? [] : [describeGuess(excusedRun)];
+  return createResult(
+    { incompleteReasons, warnings: [], preemptions: Number.POSITIVE_INFINITY, summary },
+    context,
+  );
 }
 
 function createResult(
-  { gaps, doubts, preemptions, summary }: Gaps & Pick<Exploration, 'preemptions' | 'summary'>,
+  {
+    incompleteReasons,
+    warnings,
+    preemptions,
+    summary,
+  }: SearchCaveats & Pick<Exploration, 'preemptions' | 'summary'>,
   context: ReportContext,
 ): Exploration {
-  const { runner, stack, mapper, tried } = context;
-  const isComplete = gaps.length === 0;
+  const { runner, stack, mapper, triedScheduleCount: tried } = context;
+  const isComplete = incompleteReasons.length === 0;
   // Log a warning, because test runners show it under the test's name. The return value of a passing test is easy to
   // miss.
-  if (!isComplete || doubts.length > 0) {
-    const place = findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test';
-    const { excused } = runner;
+  if (!isComplete || warnings.length > 0) {
+    const place = findCallSite({ error: { stack }, previous: undefined }, mapper).userLocation ?? 'this test';
+    const { excusedRun } = runner;
     const verdict = isComplete
       ? 'found no race, but'
-      : excused
+      : excusedRun
         ? 'may have found a race, so the search is incomplete:'
         : 'found no race, but the search is incomplete:';
-    const warning = `explore() at ${place} ${verdict} ${[...gaps, ...doubts].join('. Also, ')}.`;
-    console.warn(excused ? `${warning}\n\n${printTable(tabulate(excused.run, context))}` : warning);
+    const warning = `explore() at ${place} ${verdict} ${[...incompleteReasons, ...warnings].join('. Also, ')}.`;
+    console.warn(
+      excusedRun ? `${warning}\n\n${formatTable(buildRunTable(excusedRun.run, context))}` : warning,
+    );
     if (!isComplete) warnInCi(warning);
   }
   return {
     tried,
-    runs: runner.callerRuns,
+    runs: runner.callerRunCount,
     isComplete,
     preemptions,
-    summary: isComplete ? summary : gaps.join('. Also, '),
+    summary: isComplete ? summary : incompleteReasons.join('. Also, '),
   };
 }
 
-function formatRun({ moves, scope }: Run, { everyone, sandbox }: Runner): string {
-  return formatCode(moves, {
-    omitsOthers: omitsCallers(scope, everyone),
+function formatRun({ moves, scope }: Run, { allCallersScope, sandbox }: Runner): string {
+  return formatReplayCode(moves, {
+    omitsOthers: omitsCallers(scope, allCallersScope),
     isEndless: moves.length >= MAX_MOVES,
-    hasConnectSteps: sandbox.host.connects.areSteps === true,
+    hasConnectSteps: sandbox.host.connectSteps.schedulesConnects === true,
   });
 }
 
-function tabulate(run: Run, { options, mapper }: ReportContext): Table {
+function buildRunTable(run: Run, { options, mapper }: ReportContext): Table {
   return buildTable(
     run,
     [...options.clients, ...(options.background ?? [])].map(({ name }) => name),
@@ -265,12 +282,12 @@ function tabulate(run: Run, { options, mapper }: ReportContext): Table {
 }
 
 function createRaceFound(run: Run, schedule: string, context: ReportContext): RaceFound {
-  const { stack, tried } = context;
+  const { stack, triedScheduleCount: tried } = context;
   const problem = run.problem as Problem;
   const title = describeRun(run);
-  const table = tabulate(run, context);
+  const table = buildRunTable(run, context);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
-  const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
+  const message = `${title}\n\n${formatTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
   const cause = 'error' in problem ? problem.error : undefined;
   const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
   // Use the stack of the `explore` call, so that test runners point at the test instead of this file.

@@ -3,7 +3,7 @@ import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ClientChoice } from './redis/client.ts';
 import { isPlainObject } from './runtime/value-text.ts';
-import { FAULTS, type Fault } from './schedule/move.ts';
+import { FAULT_KINDS, type Fault } from './schedule/move.ts';
 import type { StepTargets } from './step/instrument.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: results, loaded modules and custom clients have types that only the user knows.
@@ -173,7 +173,7 @@ export interface ExploreOptions<Client = Untyped> {
   readonly schedules?: number;
 }
 
-const NAMES = optionNames<ExploreOptions>({
+const OPTION_NAMES = optionNames<ExploreOptions>({
   clients: true,
   background: true,
   steps: true,
@@ -194,7 +194,7 @@ const NAMES = optionNames<ExploreOptions>({
   schedules: true,
 });
 
-const ALIASES = {
+const OPTION_ALIASES = {
   callers: 'clients',
   workers: 'background',
   module: 'load',
@@ -214,7 +214,7 @@ const isFunction = (value: unknown): boolean => typeof value === 'function';
 
 /** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
-  checkOptions(options, NAMES, { what: 'explore', aliases: ALIASES });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'explore', aliases: OPTION_ALIASES });
   const {
     clients,
     background = [],
@@ -244,8 +244,8 @@ export function checkExploreOptions(options: ExploreOptions): void {
     throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))
     throw new TypeError('load must be the path or URL of a module');
-  if (!Array.isArray(faults) || faults.some((each) => !FAULTS.includes(each)))
-    throw new TypeError(`faults must be an array of ${FAULTS.map((each) => `'${each}'`).join(', ')}`);
+  if (!Array.isArray(faults) || faults.some((each) => !FAULT_KINDS.includes(each)))
+    throw new TypeError(`faults must be an array of ${FAULT_KINDS.map((each) => `'${each}'`).join(', ')}`);
   for (const name of ['schedule', 'order'] as const)
     if (options[name] !== undefined && typeof options[name] !== 'string')
       throw new TypeError(

@@ -14,7 +14,7 @@ type UserFunction = ExploreOptions['clients'][number];
  * Matches the source of an arrow function without parameters. Such a function can't receive a Redis client, so no
  * client library needs to be installed for it.
  */
-const TAKES_NO_CLIENT = /^(async\s*)?\(\s*\)\s*=>/;
+const PARAMETERLESS_ARROW_PATTERN = /^(async\s*)?\(\s*\)\s*=>/;
 
 export function createScenario(
   options: ExploreOptions,
@@ -22,7 +22,7 @@ export function createScenario(
   loader: ModuleLoader | undefined,
 ): Scenario {
   const { clients, background = [], setup, steps = [], always, finally: atEnd, refused, cacheKeys } = options;
-  const source = new ClientSource(options, sandbox);
+  const source = new ClientProvider(options, sandbox);
   const toCaller = (code: UserFunction, role: Caller['role']): Caller => ({
     role,
     run: async () => {
@@ -35,7 +35,7 @@ export function createScenario(
             ];
       // Wait for the client to connect, because some clients reject commands until they are ready.
       await sandbox.quiescence.untilQuiet();
-      sandbox.stage.context.actor.hasBegun = true;
+      sandbox.runtime.context.actor.hasCalledUserFunction = true;
       const value = await code(args[0], args[1]);
       return CallResult.read(role === 'client' ? value : undefined);
     },
@@ -43,7 +43,7 @@ export function createScenario(
   const instrument = () => {
     const targets = typeof steps === 'function' ? steps() : steps;
     checkStepTargets(targets);
-    sandbox.steps.instrument(targets);
+    sandbox.stepInstrumenter.instrument(targets);
   };
   // Instrument before `setup` runs, so that a connection pool used in `setup` also gets real timers.
   if (typeof steps !== 'function') instrument();
@@ -55,14 +55,14 @@ export function createScenario(
       ...clients.map((code) => toCaller(code, 'client')),
       ...background.map((code) => toCaller(code, 'background')),
     ],
-    twins: clients.map((code) => clients.indexOf(code)),
+    firstIdenticalCallers: clients.map((code) => clients.indexOf(code)),
     sharesMemory: options.sharesMemory ?? loader === undefined,
-    needsAllOrders: options.sharesMemory === true,
+    needsAllInterleavings: options.sharesMemory === true,
     hasSetup: setup !== undefined,
     faults: options.faults ?? [],
     isOneProcess: options.sharesClient === true,
     refused,
-    isCacheKey: cacheKeys && matchKeys(cacheKeys),
+    isCacheKey: cacheKeys && createKeyMatcher(cacheKeys),
     prepare: async () => {
       const ending =
         setup && (await sandbox.runHook('`setup`', async () => setup(await source.forHook(setup))));
@@ -76,7 +76,7 @@ export function createScenario(
   };
 }
 
-function matchKeys(patterns: readonly string[]): (key: string) => boolean {
+function createKeyMatcher(patterns: readonly string[]): (key: string) => boolean {
   const toSource = (pattern: string) =>
     fromText(pattern)
       .replace(/[^\w*]/g, '\\$&')
@@ -85,10 +85,10 @@ function matchKeys(patterns: readonly string[]): (key: string) => boolean {
   return (key) => expressions.some((expression) => expression.test(key));
 }
 
-class ClientSource {
+class ClientProvider {
   readonly #sandbox: Sandbox;
-  readonly #create: (() => unknown) | undefined;
-  readonly #clientless: ReadonlySet<unknown>;
+  readonly #createClient: (() => unknown) | undefined;
+  readonly #functionsWithoutClient: ReadonlySet<unknown>;
   #hookClient: unknown;
 
   constructor(
@@ -99,15 +99,19 @@ class ClientSource {
     const callers = [...clients, ...background].filter((code) => load === undefined || code.length > 1);
     const users = [...callers, setup, atEnd].filter((code) => code !== undefined);
     // Always call a custom `client` function, because it may have side effects that the callers rely on.
-    this.#clientless = new Set(
-      typeof client === 'function' ? [] : users.filter((code) => TAKES_NO_CLIENT.test(String(code))),
+    this.#functionsWithoutClient = new Set(
+      typeof client === 'function'
+        ? []
+        : users.filter((code) => PARAMETERLESS_ARROW_PATTERN.test(String(code))),
     );
-    const needsNone = client === undefined && users.every((code) => this.#clientless.has(code));
-    this.#create = needsNone ? undefined : createClientFactory(client);
+    const needsNone = client === undefined && users.every((code) => this.#functionsWithoutClient.has(code));
+    this.#createClient = needsNone ? undefined : createClientFactory(client);
   }
 
   async forCaller(code: unknown): Promise<unknown> {
-    return this.#clientless.has(code) ? undefined : attachWorld(await this.#create?.(), this.#sandbox.world);
+    return this.#functionsWithoutClient.has(code)
+      ? undefined
+      : attachWorld(await this.#createClient?.(), this.#sandbox.world);
   }
 
   /** Returns the client for the `setup` and `finally` hooks. It is created once and reused for all schedules. */

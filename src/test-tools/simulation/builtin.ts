@@ -21,16 +21,16 @@ import v8 from 'node:v8';
 import zlib from 'node:zlib';
 import type { World } from '../../base/world.ts';
 import { createStubModule, STUBBED_MODULES } from './builtin/refused.ts';
-import { virtualSystem } from './builtin/system.ts';
-import { clone } from './clone.ts';
+import { createVirtualOs } from './builtin/system.ts';
+import { cloneWithOverrides } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
-import { needPromiseHooks } from './promise-hook.ts';
-import { virtualDate } from './virtual-date.ts';
-import { virtualFiles } from './virtual-file.ts';
-import { virtualDns, virtualNet, virtualTls } from './virtual-net.ts';
-import { virtualCrypto, virtualMath } from './virtual-random.ts';
-import { virtualTimers } from './virtual-timer.ts';
+import { keepPromiseHooksOn } from './promise-hook.ts';
+import { createVirtualDate } from './virtual-date.ts';
+import { createVirtualFs } from './virtual-file.ts';
+import { createVirtualDns, createVirtualNet, createVirtualTls } from './virtual-net.ts';
+import { createVirtualCrypto, createVirtualMath } from './virtual-random.ts';
+import { createVirtualTimers } from './virtual-timer.ts';
 
 /**
  * An AsyncLocalStorage that re-enables promise hooks when it is created. The lab turns those hooks off for speed, but
@@ -39,7 +39,7 @@ import { virtualTimers } from './virtual-timer.ts';
 class HookedAsyncLocalStorage<Store> extends asyncHooks.AsyncLocalStorage<Store> {
   constructor() {
     super();
-    needPromiseHooks();
+    keepPromiseHooksOn();
   }
 }
 
@@ -91,31 +91,31 @@ interface SimulationServices {
   readonly network: Network;
   readonly monitor: ProcessMonitor;
   /** Whether a path belongs to a package that the process has loaded. */
-  readonly isOwnFile: (path: string) => boolean;
+  readonly isLoadedPackageFile: (path: string) => boolean;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** Creates the globals and modules of one process. */
 export function createProcessEnvironment(
   unwatched: World,
-  { network, monitor, isOwnFile, env }: SimulationServices,
+  { network, monitor, isLoadedPackageFile, env }: SimulationServices,
 ): ProcessEnvironment {
   const world = new MonitoredWorld(unwatched, monitor);
-  const process = processOf(world, monitor, env);
-  const timers = virtualTimers(world, (text, name) => process.emitWarning(text, name));
-  const crypto = virtualCrypto(world, monitor);
-  const performance = performanceOf(world);
+  const process = createVirtualProcess(world, monitor, env);
+  const timers = createVirtualTimers(world, (text, name) => process.emitWarning(text, name));
+  const crypto = createVirtualCrypto(world, monitor);
+  const performance = createVirtualPerformance(world);
   const globals = {
     ...timers.globals,
     AbortSignal: timers.AbortSignal,
-    Date: virtualDate(world),
-    Math: virtualMath(world),
+    Date: createVirtualDate(world),
+    Math: createVirtualMath(world),
     crypto: crypto.webcrypto,
     performance,
     process,
   };
-  const files = virtualFiles(world, isOwnFile);
-  const dns = virtualDns({ world, network });
+  const files = createVirtualFs(world, isLoadedPackageFile);
+  const dns = createVirtualDns({ world, network });
   const builtins: Record<string, unknown> = {
     ...PASSTHROUGH_MODULES,
     crypto,
@@ -123,13 +123,13 @@ export function createProcessEnvironment(
     'dns/promises': dns.promises,
     fs: files,
     'fs/promises': files.promises,
-    net: virtualNet({ world: unwatched, network }),
-    os: virtualSystem(world),
+    net: createVirtualNet({ world: unwatched, network }),
+    os: createVirtualOs(world),
     perf_hooks: createStubModule('perf_hooks', { performance }),
     process,
     timers: { ...timers.globals, promises: timers.promises },
     'timers/promises': timers.promises,
-    tls: virtualTls(),
+    tls: createVirtualTls(),
     tty: createStubModule('tty', { isatty: () => false }),
   };
   // The stubs for unsupported modules are created lazily, because few processes need them.
@@ -141,7 +141,7 @@ export function createProcessEnvironment(
 }
 
 /** Creates `performance` on the simulated clock. Marks and measures are not stored, because nothing here reads them. */
-function performanceOf(world: World): object {
+function createVirtualPerformance(world: World): object {
   const now = () => world.monotonicMs();
   const entry = (name: string) => ({ name, entryType: 'mark', startTime: now(), duration: 0, detail: null });
   return {
@@ -157,7 +157,7 @@ function performanceOf(world: World): object {
   };
 }
 
-function processOf(world: World, monitor: ProcessMonitor, env: NodeJS.ProcessEnv): NodeJS.Process {
+function createVirtualProcess(world: World, monitor: ProcessMonitor, env: NodeJS.ProcessEnv): NodeJS.Process {
   const nanos = () => Math.round(world.monotonicMs() * NS_PER_MS);
   const hrtime = (since: readonly [number, number] = [0, 0]) => {
     const elapsed = nanos() - since[0] * NS_PER_MS * MS_PER_S - since[1];
@@ -176,7 +176,7 @@ function processOf(world: World, monitor: ProcessMonitor, env: NodeJS.ProcessEnv
     const warning = typeof given === 'string' ? Object.assign(new Error(given), { name: type }) : given;
     if (warned.length > 0) world.defer(() => warned.forEach((listener) => void listener(warning)));
   };
-  return clone(process, {
+  return cloneWithOverrides(process, {
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(nanos()) }),
     uptime: () => world.monotonicMs() / MS_PER_S,
     pid: PID,
@@ -188,7 +188,7 @@ function processOf(world: World, monitor: ProcessMonitor, env: NodeJS.ProcessEnv
     removeListener: quiet,
     emitWarning,
     nextTick: (...given: Parameters<typeof process.nextTick>) => {
-      monitor.asked();
+      monitor.onClockReadOrTick();
       process.nextTick(...given);
     },
   });

@@ -1,7 +1,7 @@
 /** Copies one of Node's own objects and replaces some members. Unlike a spread, this keeps getters. */
 
 /** Returns a copy of `original` in which the members of `own` override the originals. */
-export function clone<Original extends object>(
+export function cloneWithOverrides<Original extends object>(
   original: Original,
   own: Readonly<Record<string, unknown>>,
 ): Original {
@@ -9,7 +9,7 @@ export function clone<Original extends object>(
   for (const name of Reflect.ownKeys(original)) {
     const descriptor = Object.getOwnPropertyDescriptor(original, name);
     if (descriptor !== undefined && !Object.hasOwn(own, name))
-      Object.defineProperty(copy, name, { ...bound(descriptor, original), configurable: true });
+      Object.defineProperty(copy, name, { ...bindGetter(descriptor, original), configurable: true });
   }
   for (const [name, value] of Object.entries(own))
     Object.defineProperty(copy, name, { value, writable: true, enumerable: true, configurable: true });
@@ -17,7 +17,7 @@ export function clone<Original extends object>(
 }
 
 /** Binds a getter to the original object, because the copy lacks the original's private state. */
-function bound(descriptor: PropertyDescriptor, original: object): PropertyDescriptor {
+function bindGetter(descriptor: PropertyDescriptor, original: object): PropertyDescriptor {
   const { get } = descriptor;
   return get === undefined ? descriptor : { ...descriptor, get: () => get.call(original) };
 }

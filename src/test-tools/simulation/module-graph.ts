@@ -7,11 +7,11 @@ import { readFileSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { evaluateHere } from '../../base/evaluate.ts';
+import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
 import { createProcessEnvironment } from './builtin.ts';
 import { type LoadMethod, packageDirectoryOf, resolveModule } from './es-module/resolve.ts';
-import { IMPORT_META, kindOf, namespaceOf, translate } from './es-module/translate.ts';
+import { detectFileKind, IMPORT_META_VARIABLE, toModuleNamespace, translate } from './es-module/translate.ts';
 import { type Network, NO_NETWORK } from './network.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
 
@@ -30,7 +30,7 @@ interface CompiledFile {
  * Caches resolved module paths, separately for each directory that modules are imported from. Processes that share
  * compiled files also share this cache.
  */
-const RESOLVED = new WeakMap<CompiledFiles, Map<string, string>>();
+const RESOLUTION_CACHES = new WeakMap<CompiledFiles, Map<string, string>>();
 
 /** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
 type ModuleWrapper = (...globals: unknown[]) => (...module: unknown[]) => unknown;
@@ -44,8 +44,8 @@ interface Module {
 }
 
 /** The parameters of a module's function, for CommonJS and for ES modules. */
-const COMMON_JS = 'exports, require, module, __filename, __dirname';
-const ES_MODULE = `exports, require, module, ${IMPORT_META}`;
+const COMMON_JS_PARAMETERS = 'exports, require, module, __filename, __dirname';
+const ES_MODULE_PARAMETERS = `exports, require, module, ${IMPORT_META_VARIABLE}`;
 
 /** Thrown when a process imports a built-in module that the lab neither simulates nor stubs. */
 export class ForbiddenModule extends Error {
@@ -69,13 +69,13 @@ export interface GraphOptions {
   /**
    * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
    */
-  readonly given?: (name: string) => unknown;
+  readonly provideExports?: (name: string) => unknown;
   /** Resolves a specifier to a file. Defaults to Node's algorithm. */
   readonly resolve?: typeof resolveModule;
   /** Translates a file to CommonJS. Defaults to esbuild. */
   readonly translate?: typeof translate;
   /** Whether a translated file uses top-level await, and so must be loaded with `evaluate`. */
-  readonly isAsync?: (file: string) => boolean;
+  readonly hasTopLevelAwait?: (file: string) => boolean;
   /** Returns the name to show for a file in stack traces. Defaults to its path. */
   readonly scriptName?: (file: string) => string;
 }
@@ -83,25 +83,30 @@ export interface GraphOptions {
 /** The modules of one process. */
 export class ModuleGraph {
   readonly #builtins: Readonly<Record<string, unknown>>;
-  readonly #names: readonly string[];
-  readonly #values: readonly unknown[];
+  readonly #globalNames: readonly string[];
+  readonly #globalValues: readonly unknown[];
   readonly #modules = new Map<string, Module>();
-  readonly #compiled: CompiledFiles;
-  readonly #resolved: Map<string, string>;
+  readonly #compiledFiles: CompiledFiles;
+  readonly #resolvedPaths: Map<string, string>;
   readonly #monitor: ProcessMonitor;
-  readonly #given: (name: string) => unknown;
+  readonly #provideExports: (name: string) => unknown;
   readonly #options: GraphOptions;
 
   constructor(world: World, options: GraphOptions = {}) {
     const { compiled = new Map(), network = NO_NETWORK, monitor = NO_MONITOR, env = {} } = options;
-    this.#compiled = compiled;
+    this.#compiledFiles = compiled;
     this.#options = options;
     this.#monitor = monitor;
-    this.#given = options.given ?? (() => undefined);
-    this.#resolved = RESOLVED.get(compiled) ?? new Map();
-    RESOLVED.set(compiled, this.#resolved);
-    const isOwnFile = (path: string) => this.#isOwnFile(path);
-    const { builtins, globals } = createProcessEnvironment(world, { network, monitor, isOwnFile, env });
+    this.#provideExports = options.provideExports ?? (() => undefined);
+    this.#resolvedPaths = RESOLUTION_CACHES.get(compiled) ?? new Map();
+    RESOLUTION_CACHES.set(compiled, this.#resolvedPaths);
+    const isLoadedPackageFile = (path: string) => this.#isLoadedPackageFile(path);
+    const { builtins, globals } = createProcessEnvironment(world, {
+      network,
+      monitor,
+      isLoadedPackageFile,
+      env,
+    });
     const requireFrom = (from: string | URL) => (name: string) => this.require(name, pathOf(from));
     this.#builtins = Object.assign(builtins, {
       module: { createRequire: requireFrom, builtinModules, isBuiltin },
@@ -110,8 +115,8 @@ export class ModuleGraph {
     const own = Object.create(globalThis, Object.getOwnPropertyDescriptors(hidden)) as object;
     const all = { ...hidden, global: own, globalThis: own };
     Object.assign(own, { global: own, globalThis: own });
-    this.#names = Object.keys(all);
-    this.#values = Object.values(all);
+    this.#globalNames = Object.keys(all);
+    this.#globalValues = Object.values(all);
   }
 
   /**
@@ -120,13 +125,13 @@ export class ModuleGraph {
    * @param from an absolute file name; packages are searched from there
    */
   require(name: string, from: string): unknown {
-    const builtin = this.#builtin(name);
-    return builtin === undefined ? this.#moduleOf(name, from, 'require').exports : builtin;
+    const builtin = this.#loadBuiltin(name);
+    return builtin === undefined ? this.#resolveAndLoad(name, from, 'require').exports : builtin;
   }
 
   /** Loads a file, waits for its top-level await, and returns its exports. */
   async evaluate(file: string): Promise<{ readonly exports: unknown }> {
-    const module = this.#moduleOf(file, file, 'require');
+    const module = this.#resolveAndLoad(file, file, 'require');
     await module.evaluation;
     return module;
   }
@@ -135,38 +140,38 @@ export class ModuleGraph {
    * Loads a module for an `import`. ES modules are returned as they are, and CommonJS is wrapped as Node would wrap it.
    */
   #import(name: string, from: string): unknown {
-    const builtin = this.#builtin(name);
-    if (builtin !== undefined) return namespaceOf(builtin);
-    const { exports, filename } = this.#moduleOf(name, from, 'import');
-    return this.#compiled.get(filename)?.isEsModule === true ? exports : namespaceOf(exports);
+    const builtin = this.#loadBuiltin(name);
+    if (builtin !== undefined) return toModuleNamespace(builtin);
+    const { exports, filename } = this.#resolveAndLoad(name, from, 'import');
+    return this.#compiledFiles.get(filename)?.isEsModule === true ? exports : toModuleNamespace(exports);
   }
 
-  #builtin(name: string): unknown {
+  #loadBuiltin(name: string): unknown {
     const builtin = name.replace(/^node:/, '');
-    const given = isBuiltin(name) ? this.#given(builtin) : undefined;
+    const given = isBuiltin(name) ? this.#provideExports(builtin) : undefined;
     if (given !== undefined) return given;
     return Object.hasOwn(this.#builtins, builtin) ? this.#builtins[builtin] : undefined;
   }
 
   /** Whether a file belongs to a package from which the process has loaded a module. */
-  #isOwnFile(path: string): boolean {
+  #isLoadedPackageFile(path: string): boolean {
     const file = resolve(path);
     const homes = new Set([...this.#modules.keys()].map(packageDirectoryOf));
     return [...homes].some((home) => file === home || file.startsWith(`${home}${sep}`));
   }
 
-  #moduleOf(name: string, from: string, loadMethod: LoadMethod): Module {
+  #resolveAndLoad(name: string, from: string, loadMethod: LoadMethod): Module {
     const file = this.#resolve(name, from, loadMethod);
     return this.#modules.get(file) ?? this.#load(file);
   }
 
   #resolve(name: string, from: string, loadMethod: LoadMethod): string {
     const label = `${loadMethod}\0${dirname(from)}\0${name}`;
-    let file = this.#resolved.get(label);
+    let file = this.#resolvedPaths.get(label);
     if (file === undefined) {
       file = (this.#options.resolve ?? resolveModule)(name, from, loadMethod);
       if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
-      this.#resolved.set(label, file);
+      this.#resolvedPaths.set(label, file);
     }
     return file;
   }
@@ -174,7 +179,7 @@ export class ModuleGraph {
   #load(file: string): Module {
     if (this.#modules.size >= MAX_MODULES)
       throw new Error(`A simulated process can't load more than ${MAX_MODULES} modules`);
-    const given = this.#given(file);
+    const given = this.#provideExports(file);
     const module: Module = { exports: given ?? {}, filename: file, id: file };
     this.#modules.set(file, module);
     if (given !== undefined) return module;
@@ -185,10 +190,10 @@ export class ModuleGraph {
 
   #run(file: string, module: Module): void {
     const { outer, isEsModule } = this.#compile(file);
-    const inner = outer(...this.#values);
+    const inner = outer(...this.#globalValues);
     if (isEsModule) {
       const importFrom = (name: string) => this.#import(name, file);
-      module.evaluation = inner(module.exports, importFrom, module, importMetaOf(file));
+      module.evaluation = inner(module.exports, importFrom, module, createImportMeta(file));
       return;
     }
     const require = (name: string) => this.require(name, file);
@@ -199,24 +204,28 @@ export class ModuleGraph {
    * Wraps a file in two nested functions, so that it can declare its own variables with the same names as the globals.
    */
   #compile(file: string): CompiledFile {
-    let compiled = this.#compiled.get(file);
+    let compiled = this.#compiledFiles.get(file);
     if (compiled === undefined) {
-      const { isEsModule, loader } = kindOf(file);
+      const { isEsModule, loader } = detectFileKind(file);
       const text = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-      const { translate: toCommonJs = translate, isAsync, scriptName } = this.#options;
-      const body = loader === undefined ? text : this.#monitor.aside(() => toCommonJs(text, loader, file));
-      const keyword = isAsync?.(file) ? 'async function' : 'function';
-      const given = isEsModule ? ES_MODULE : COMMON_JS;
+      const { translate: toCommonJs = translate, hasTopLevelAwait, scriptName } = this.#options;
+      const body =
+        loader === undefined ? text : this.#monitor.runUnmonitored(() => toCommonJs(text, loader, file));
+      const keyword = hasTopLevelAwait?.(file) ? 'async function' : 'function';
+      const given = isEsModule ? ES_MODULE_PARAMETERS : COMMON_JS_PARAMETERS;
       const mode = isEsModule ? "'use strict';" : '';
-      const source = `(function (${this.#names.join(', ')}) { return ${keyword} (${given}) { ${mode}${body}\n}; })`;
-      compiled = { outer: evaluateHere(source, scriptName?.(file) ?? file) as ModuleWrapper, isEsModule };
-      this.#compiled.set(file, compiled);
+      const source = `(function (${this.#globalNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${body}\n}; })`;
+      compiled = {
+        outer: evaluateInThisRealm(source, scriptName?.(file) ?? file) as ModuleWrapper,
+        isEsModule,
+      };
+      this.#compiledFiles.set(file, compiled);
     }
     return compiled;
   }
 }
 
-function importMetaOf(file: string): object {
+function createImportMeta(file: string): object {
   const resolve = (name: string) => pathToFileURL(resolveModule(name, file, 'import')).href;
   return { url: pathToFileURL(file).href, filename: file, dirname: dirname(file), resolve };
 }

@@ -9,13 +9,13 @@ export interface Peer {
 /** The operating system's error code for a failed connection. */
 export type SocketFault = 'ECONNREFUSED' | 'ECONNRESET';
 
-/** The events that a connection delivers to its process. No event follows `failed` or `ended`. */
+/** The events that a connection delivers to its process. No event follows `onError` or `onEnd`. */
 export interface SocketEvents {
-  opened(): void;
-  received(bytes: Buffer): void;
+  onOpen(): void;
+  onData(bytes: Buffer): void;
   /** The peer has finished sending. */
-  ended(): void;
-  failed(fault: SocketFault): void;
+  onEnd(): void;
+  onError(fault: SocketFault): void;
 }
 
 /** A process's handle on a connection. It exists from the moment the process starts connecting. */

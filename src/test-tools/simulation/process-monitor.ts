@@ -3,18 +3,22 @@ import type { Timer, World } from '../../base/world.ts';
 
 export interface ProcessMonitor {
   /** Called when the process reads a clock or calls `nextTick`. May throw to break out of a busy loop. */
-  asked(): void;
+  onClockReadOrTick(): void;
   /** Called when the process generates random bytes (given as hex) or a UUID, which may become a lock's value. */
   onRandomValue(text: string): void;
   /**
    * Runs the lab's own work, such as compiling a file, while process code is running, without attributing that work to
    * the process.
    */
-  aside<Result>(act: () => Result): Result;
+  runUnmonitored<Result>(act: () => Result): Result;
 }
 
 /** A monitor that does nothing. */
-export const NO_MONITOR: ProcessMonitor = { asked: () => {}, onRandomValue: () => {}, aside: (act) => act() };
+export const NO_MONITOR: ProcessMonitor = {
+  onClockReadOrTick: () => {},
+  onRandomValue: () => {},
+  runUnmonitored: (act) => act(),
+};
 
 /** A World that notifies a monitor whenever one of its clocks is read. */
 export class MonitoredWorld implements World {
@@ -27,17 +31,17 @@ export class MonitoredWorld implements World {
   }
 
   nowMs(): number {
-    this.#monitor.asked();
+    this.#monitor.onClockReadOrTick();
     return this.#world.nowMs();
   }
 
   nowMicros(): number {
-    this.#monitor.asked();
+    this.#monitor.onClockReadOrTick();
     return this.#world.nowMicros();
   }
 
   monotonicMs(): number {
-    this.#monitor.asked();
+    this.#monitor.onClockReadOrTick();
     return this.#world.monotonicMs();
   }
 

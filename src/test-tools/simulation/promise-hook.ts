@@ -10,23 +10,23 @@ import { promiseHooks } from 'node:v8';
  * An empty async hook that exists only to be toggled. Enabling or disabling any async hook makes Node remove its
  * promise hooks and install them again.
  */
-const SWITCH = createHook({ init() {} });
+const TOGGLE_HOOK = createHook({ init() {} });
 
-let areHooksWatched = false;
+let areHooksManaged = false;
 let areHooksNeeded = false;
 
 /**
  * Turns Node's promise hooks on or off. Must be called while an async hook is enabled. Don't turn them off inside a
  * promise callback, or Node would miss the end of that callback.
  */
-function switchPromiseHooks(isOn: boolean): void {
+function setPromiseHooksEnabled(isOn: boolean): void {
   const { createHook: putOn } = promiseHooks;
   // Node installs its promise hooks by calling `promiseHooks.createHook`, so stubbing that function keeps them off. If
   // a future version of Node installs them differently, the hooks stay on, which is slower but correct.
   if (!isOn) promiseHooks.createHook = () => () => {};
   try {
-    SWITCH.enable();
-    SWITCH.disable();
+    TOGGLE_HOOK.enable();
+    TOGGLE_HOOK.disable();
   } finally {
     promiseHooks.createHook = putOn;
   }
@@ -40,28 +40,28 @@ export function withoutPromiseHooks(act: () => void): void {
     act();
     return;
   }
-  switchPromiseHooks(false);
+  setPromiseHooksEnabled(false);
   try {
     act();
   } finally {
-    switchPromiseHooks(true);
+    setPromiseHooksEnabled(true);
   }
 }
 
-/** Declares that an async hook is enabled, and that promise hooks may be off, until `forgetPromiseHooks`. */
-export function watchPromiseHooks(): void {
-  areHooksWatched = true;
+/** Declares that an async hook is enabled, and that promise hooks may be off, until `stopManagingPromiseHooks`. */
+export function startManagingPromiseHooks(): void {
+  areHooksManaged = true;
 }
 
-/** Turns promise hooks on immediately, and keeps them on until `forgetPromiseHooks`. */
-export function needPromiseHooks(): void {
-  if (areHooksNeeded || !areHooksWatched) return;
+/** Turns promise hooks on immediately, and keeps them on until `stopManagingPromiseHooks`. */
+export function keepPromiseHooksOn(): void {
+  if (areHooksNeeded || !areHooksManaged) return;
   areHooksNeeded = true;
-  switchPromiseHooks(true);
+  setPromiseHooksEnabled(true);
 }
 
 /** Allows promise hooks to be turned off again, once the code that needed them has finished. */
-export function forgetPromiseHooks(): void {
-  areHooksWatched = false;
+export function stopManagingPromiseHooks(): void {
+  areHooksManaged = false;
   areHooksNeeded = false;
 }

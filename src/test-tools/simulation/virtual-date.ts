@@ -4,7 +4,7 @@ import type { World } from '../../base/world.ts';
 /**
  * Creates a Date constructor that reads `world`'s clock. Its instances are real Dates, so it can replace the global.
  */
-export function virtualDate(world: World): DateConstructor {
+export function createVirtualDate(world: World): DateConstructor {
   const RealDate = Date;
   function VirtualDate(this: unknown, ...parts: unknown[]): unknown {
     const isNow = parts.length === 0 || new.target === undefined;

@@ -6,38 +6,38 @@ import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { World } from '../../base/world.ts';
 import { createStubModule } from './builtin/refused.ts';
-import { fileError } from './system-error.ts';
+import { createFileNotFoundError } from './system-error.ts';
 
 type Callback = (error: unknown, result?: unknown) => void;
-type Read = (path: string, ...rest: readonly unknown[]) => unknown;
+type ReadFunction = (path: string, ...rest: readonly unknown[]) => unknown;
 
 /** Matches the package.json of any installed package. */
-const PACKAGE_JSON_PATH = /[\\/]node_modules[\\/].*[\\/]package\.json$/;
+const PACKAGE_JSON_PATTERN = /[\\/]node_modules[\\/].*[\\/]package\.json$/;
 
 /** The supported read functions, in their synchronous form. The callback and promise forms are derived from these. */
-const READERS: Readonly<Record<string, Read>> = {
-  readFileSync: fs.readFileSync as Read,
-  readdirSync: fs.readdirSync as Read,
-  statSync: fs.statSync as Read,
-  lstatSync: fs.lstatSync as Read,
-  realpathSync: fs.realpathSync as Read,
-  accessSync: fs.accessSync as Read,
+const SYNC_READ_FUNCTIONS: Readonly<Record<string, ReadFunction>> = {
+  readFileSync: fs.readFileSync as ReadFunction,
+  readdirSync: fs.readdirSync as ReadFunction,
+  statSync: fs.statSync as ReadFunction,
+  lstatSync: fs.lstatSync as ReadFunction,
+  realpathSync: fs.realpathSync as ReadFunction,
+  accessSync: fs.accessSync as ReadFunction,
 };
 
 /** Creates `node:fs`. @param isOwn whether a path belongs to a package that the process has loaded */
-export function virtualFiles(
+export function createVirtualFs(
   world: World,
   isOwn: (path: string) => boolean = () => false,
 ): Readonly<Record<string, unknown>> {
-  const mayRead = (path: string) => PACKAGE_JSON_PATH.test(path) || isOwn(path);
+  const mayRead = (path: string) => PACKAGE_JSON_PATTERN.test(path) || isOwn(path);
   const members: Record<string, unknown> = {
     existsSync: (path: unknown) => mayRead(pathOf(path)) && fs.existsSync(pathOf(path)),
   };
   const promises: Record<string, unknown> = {};
-  for (const [name, read] of Object.entries(READERS)) {
+  for (const [name, read] of Object.entries(SYNC_READ_FUNCTIONS)) {
     const now = (given: unknown, ...rest: readonly unknown[]) => {
       const path = pathOf(given);
-      if (!mayRead(path)) throw fileError(path);
+      if (!mayRead(path)) throw createFileNotFoundError(path);
       return read(path, ...rest);
     };
     const later = (given: readonly unknown[], answer: Callback) =>

@@ -3,7 +3,7 @@
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { promisify } from 'node:util';
-import { lookupError } from './system-error.ts';
+import { createDnsLookupError } from './system-error.ts';
 import { type ConnectOptions, type SocketContext, VirtualSocket } from './virtual-socket.ts';
 
 type Listener = () => void;
@@ -17,20 +17,21 @@ function createThrowingStub(what: string): () => never {
 }
 
 /** Creates `node:net`. */
-export function virtualNet(site: SocketContext): Readonly<Record<string, unknown>> {
+export function createVirtualNet(site: SocketContext): Readonly<Record<string, unknown>> {
   class Socket extends VirtualSocket {
     constructor(options?: ConnectOptions) {
       super(site, options);
     }
 
     connect(...given: ConnectArguments): this {
-      const { options, listener } = readArguments(given);
+      const { options, listener } = parseConnectArguments(given);
       if (options.path !== undefined) createThrowingStub(`unix sockets such as ${options.path}`)();
       if (listener !== undefined) this.once('connect', listener);
       return this.open(options);
     }
   }
-  const connect = (...given: ConnectArguments) => new Socket(readArguments(given).options).connect(...given);
+  const connect = (...given: ConnectArguments) =>
+    new Socket(parseConnectArguments(given).options).connect(...given);
   return {
     Socket,
     Stream: Socket,
@@ -49,7 +50,7 @@ export function virtualNet(site: SocketContext): Readonly<Record<string, unknown
  * Parses the overloads of `net.connect`: an options object, a port and optional host, or a path, each optionally
  * followed by a listener.
  */
-function readArguments(given: ConnectArguments): { options: ConnectOptions; listener?: Listener } {
+function parseConnectArguments(given: ConnectArguments): { options: ConnectOptions; listener?: Listener } {
   const [first, second] = given;
   const listener = given.find((each): each is Listener => typeof each === 'function');
   const found = listener === undefined ? {} : { listener };
@@ -60,7 +61,7 @@ function readArguments(given: ConnectArguments): { options: ConnectOptions; list
 }
 
 /** Creates a `node:tls` that can be imported, but throws when used. */
-export function virtualTls(): Readonly<Record<string, unknown>> {
+export function createVirtualTls(): Readonly<Record<string, unknown>> {
   const tls = createThrowingStub('TLS');
   return { connect: tls, createSecureContext: tls, createServer: tls, TLSSocket: tls };
 }
@@ -79,7 +80,7 @@ type LookupCallback = (
 ) => void;
 
 /** `node:dns` with the host names of the simulated network. */
-export function virtualDns({ world, network }: SocketContext): Readonly<Record<string, unknown>> {
+export function createVirtualDns({ world, network }: SocketContext): Readonly<Record<string, unknown>> {
   const find = (name: string): LookupAddress | undefined => {
     const address = isIP(name) === 0 ? network.resolve(name) : name;
     return address === undefined ? undefined : { address, family: isIP(address) };
@@ -89,7 +90,7 @@ export function virtualDns({ world, network }: SocketContext): Readonly<Record<s
     const isAll = typeof given === 'object' && given.all === true;
     world.defer(() => {
       const found = find(name);
-      if (found === undefined) answer(lookupError(name));
+      if (found === undefined) answer(createDnsLookupError(name));
       else if (isAll) answer(null, [found]);
       else answer(null, found.address, found.family);
     });
@@ -98,7 +99,7 @@ export function virtualDns({ world, network }: SocketContext): Readonly<Record<s
     new Promise((resolve, reject) =>
       world.defer(() => {
         const found = find(name);
-        if (found === undefined) reject(lookupError(name));
+        if (found === undefined) reject(createDnsLookupError(name));
         else resolve(options?.all === true ? [found] : found);
       }),
     );

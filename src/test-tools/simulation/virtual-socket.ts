@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Timer, World } from '../../base/world.ts';
 import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from './network.ts';
-import { lookupError, socketError } from './system-error.ts';
+import { createDnsLookupError, createSocketError } from './system-error.ts';
 
 /** The process that a socket belongs to. */
 export interface SocketContext {
@@ -44,9 +44,9 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   /**
    * A pending `write` or `end` call that is waiting for the socket to connect. A stream has at most one in progress.
    */
-  #held: (() => void) | undefined;
-  #idle: Timer | undefined;
-  #activeAtMs = 0;
+  #pendingWrite: (() => void) | undefined;
+  #idleTimer: Timer | undefined;
+  #lastActiveAtMs = 0;
 
   constructor(site: SocketContext, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
     super({
@@ -74,7 +74,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     this.connecting = true;
     if (timeout > 0) this.setTimeout(timeout);
     if (isIP(host) === 0) this.#context.world.defer(() => this.#lookUp(host, Number(port)));
-    else this.#dial({ address: host, port: Number(port) });
+    else this.#connectToPeer({ address: host, port: Number(port) });
     return this;
   }
 
@@ -82,22 +82,22 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     if (this.destroyed) return;
     const address = this.#context.network.resolve(host);
     if (address === undefined) {
-      const error = lookupError(host);
+      const error = createDnsLookupError(host);
       this.emit('lookup', error, undefined, undefined, host);
       this.destroy(error);
     } else {
       this.emit('lookup', null, address, isIP(address), host);
-      this.#dial({ address, port });
+      this.#connectToPeer({ address, port });
     }
   }
 
-  #dial(peer: Peer): void {
+  #connectToPeer(peer: Peer): void {
     if (this.destroyed) return;
     this.#peer = peer;
     this.#connection = this.#context.network.connect(peer, this);
   }
 
-  opened(): void {
+  onOpen(): void {
     if (this.destroyed) return;
     const { address, port } = this.#peer;
     this.connecting = false;
@@ -106,32 +106,36 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     this.remoteFamily = isIP(address) === 6 ? 'IPv6' : 'IPv4';
     this.localAddress = this.#context.network.localAddress;
     this.localPort = this.#connection?.localPort;
-    this.#touch();
+    this.#recordActivity();
     this.emit('connect');
     this.emit('ready');
-    const held = this.#held;
-    this.#held = undefined;
+    const held = this.#pendingWrite;
+    this.#pendingWrite = undefined;
     held?.();
     if (this.readable && !this.isPaused()) this.read(0);
   }
 
-  received(bytes: Buffer): void {
+  onData(bytes: Buffer): void {
     if (this.destroyed) return;
     this.bytesRead += bytes.length;
-    this.#touch();
+    this.#recordActivity();
     this.push(bytes);
   }
 
-  ended(): void {
+  onEnd(): void {
     if (this.destroyed) return;
     this.push(null);
     this.read(0);
   }
 
-  failed(fault: SocketFault): void {
+  onError(fault: SocketFault): void {
     if (this.destroyed) return;
     this.destroy(
-      socketError(fault, this.connecting ? 'connect' : 'read', this.connecting ? this.#peer : undefined),
+      createSocketError(
+        fault,
+        this.connecting ? 'connect' : 'read',
+        this.connecting ? this.#peer : undefined,
+      ),
     );
   }
 
@@ -155,7 +159,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   #send(bytes: Buffer, written: WriteCallback): void {
     this.#whenOpen(() => {
       this.bytesWritten += bytes.length;
-      this.#touch();
+      this.#recordActivity();
       this.#connection?.write(bytes);
       written();
     });
@@ -169,15 +173,15 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   }
 
   #whenOpen(act: () => void): void {
-    if (this.connecting) this.#held = act;
+    if (this.connecting) this.#pendingWrite = act;
     else act();
   }
 
   override _destroy(error: Error | null, done: WriteCallback): void {
     this.connecting = false;
-    this.#held = undefined;
-    this.#idle?.cancel();
-    this.#idle = undefined;
+    this.#pendingWrite = undefined;
+    this.#idleTimer?.cancel();
+    this.#idleTimer = undefined;
     this.#connection?.close();
     done(error);
     this.#context.world.defer(() => this.emit('close', error !== null));
@@ -186,10 +190,10 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   /** Emits 'timeout' after `ms` without traffic. 0 disables the timeout. */
   setTimeout(ms: number, onTimeout?: () => void): this {
     this.timeout = ms;
-    this.#idle?.cancel();
-    this.#idle = undefined;
-    this.#touch();
-    if (ms > 0 && !this.destroyed) this.#watchIdle(ms);
+    this.#idleTimer?.cancel();
+    this.#idleTimer = undefined;
+    this.#recordActivity();
+    if (ms > 0 && !this.destroyed) this.#startIdleTimer(ms);
     if (onTimeout !== undefined) {
       if (ms > 0) this.once('timeout', onTimeout);
       else this.removeListener('timeout', onTimeout);
@@ -197,23 +201,23 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     return this;
   }
 
-  #touch(): void {
-    if (this.timeout > 0) this.#activeAtMs = this.#context.world.monotonicMs();
+  #recordActivity(): void {
+    if (this.timeout > 0) this.#lastActiveAtMs = this.#context.world.monotonicMs();
   }
 
   /**
    * Starts the idle timer. When it fires, it checks the time of the last transfer and waits longer if needed, which
    * avoids resetting the timer on every transfer.
    */
-  #watchIdle(afterMs: number): void {
+  #startIdleTimer(afterMs: number): void {
     const { world } = this.#context;
-    this.#idle = world.setTimer(() => {
-      const leftMs = this.#activeAtMs + this.timeout - world.monotonicMs();
+    this.#idleTimer = world.setTimer(() => {
+      const leftMs = this.#lastActiveAtMs + this.timeout - world.monotonicMs();
       if (leftMs > 0) {
-        this.#watchIdle(leftMs);
+        this.#startIdleTimer(leftMs);
         return;
       }
-      this.#idle = undefined;
+      this.#idleTimer = undefined;
       this.emit('timeout');
     }, afterMs);
   }

@@ -104,7 +104,7 @@ export interface VirtualTimers {
 }
 
 /** Creates the timers of one process. */
-export function virtualTimers(world: World, warn: Warn = () => {}): VirtualTimers {
+export function createVirtualTimers(world: World, warn: Warn = () => {}): VirtualTimers {
   const numbered = new Map<number, VirtualTimeout>();
   const numbers = new Map<VirtualTimeout, number>();
   const assignId = (timer: VirtualTimeout) => {
@@ -116,7 +116,7 @@ export function virtualTimers(world: World, warn: Warn = () => {}): VirtualTimer
   const start =
     (repeats: boolean) =>
     (callback: Callback, delayMs: number, ...args: unknown[]) => {
-      const terms = { delayMs: boundedDelay(Number(delayMs) || 0, warn), repeats, assignId };
+      const terms = { delayMs: clampDelay(Number(delayMs) || 0, warn), repeats, assignId };
       return new VirtualTimeout(world, () => callback(...args), terms);
     };
   const stop = (given: unknown) => {
@@ -133,7 +133,7 @@ export function virtualTimers(world: World, warn: Warn = () => {}): VirtualTimer
     return pending;
   };
   const wait = (delayMs: number, value?: unknown, options?: WaitOptions) =>
-    waitFor(world, { delayMs: boundedDelay(Number(delayMs) || 0, warn), value, ...options });
+    waitFor(world, { delayMs: clampDelay(Number(delayMs) || 0, warn), value, ...options });
   const repeat = async function* (delayMs: number, value?: unknown, options?: WaitOptions) {
     while (true) yield await wait(delayMs, value, options);
   };
@@ -157,14 +157,14 @@ export function virtualTimers(world: World, warn: Warn = () => {}): VirtualTimer
         yield: soon,
       },
     },
-    AbortSignal: abortSignalOf(world),
+    AbortSignal: createVirtualAbortSignal(world),
   };
 }
 
 /** Emits a process warning. */
 export type Warn = (text: string, name: string) => void;
 
-function boundedDelay(delayMs: number, warn: Warn): number {
+function clampDelay(delayMs: number, warn: Warn): number {
   if (delayMs <= MAX_DELAY_MS) return delayMs;
   warn(
     `${delayMs} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`,
@@ -178,23 +178,23 @@ interface WaitOptions {
   readonly ref?: boolean;
 }
 
-interface Wait extends WaitOptions {
+interface WaitParams extends WaitOptions {
   readonly delayMs: number;
   readonly value: unknown;
 }
 
 /** Creates the same AbortError as Node, since many libraries check its name or code. */
-function abortError(signal: AbortSignal | undefined): Error {
+function createAbortError(signal: AbortSignal | undefined): Error {
   const error = new Error('The operation was aborted', { cause: signal?.reason });
   return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
 }
 
-function waitFor(world: World, { delayMs, value, signal, ref = true }: Wait): Promise<unknown> {
+function waitFor(world: World, { delayMs, value, signal, ref = true }: WaitParams): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) return reject(abortError(signal));
+    if (signal?.aborted) return reject(createAbortError(signal));
     const giveUp = () => {
       timer.cancel();
-      reject(abortError(signal));
+      reject(createAbortError(signal));
     };
     const timer: WorldTimer = world.setTimer(() => {
       signal?.removeEventListener('abort', giveUp);
@@ -207,7 +207,7 @@ function waitFor(world: World, { delayMs, value, signal, ref = true }: Wait): Pr
 }
 
 /** Returns a proxy of the real `AbortSignal` class whose `timeout` method uses the simulated process's clock. */
-export function abortSignalOf(world: Pick<World, 'setTimer'>): typeof AbortSignal {
+export function createVirtualAbortSignal(world: Pick<World, 'setTimer'>): typeof AbortSignal {
   const timeout = (delayMs: number): AbortSignal => {
     const controller = new AbortController();
     const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');

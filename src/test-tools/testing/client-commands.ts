@@ -11,13 +11,13 @@ import type { Context } from '../../embedded/core/run/context.ts';
 import { command, handlerOf } from '../../embedded/core/run/handler.ts';
 
 /** The address that is reported to cluster and Sentinel clients. */
-export interface Node {
+export interface NodeAddress {
   readonly host: string;
   readonly port: number;
 }
 
 /** Returns the command table for a client of a standalone server. */
-export function commandsOfServer(core: Core): CommandsByName {
+export function createStandaloneCommands(core: Core): CommandsByName {
   return {
     get(name) {
       const row = core.commands.get(name);
@@ -53,17 +53,17 @@ const sentinelRow = command(
 );
 
 /** Returns the command table for a Sentinel client. The same server acts as both the sentinel and the master. */
-export function commandsOfSentinel(core: Core, master: Node): CommandsByName {
-  const commands = commandsOfServer(core);
+export function createSentinelCommands(core: Core, master: NodeAddress): CommandsByName {
+  const commands = createStandaloneCommands(core);
   return {
     get(name) {
       if (name !== 'sentinel') return commands.get(name);
-      return { ...sentinelRow, handler: (_ctx, argv) => describeGroup(master, argv) };
+      return { ...sentinelRow, handler: (_ctx, argv) => replyToSentinelCommand(master, argv) };
     },
   };
 }
 
-function describeGroup({ host, port }: Node, argv: Argv): Reply {
+function replyToSentinelCommand({ host, port }: NodeAddress, argv: Argv): Reply {
   const fields = { name: argv[2] ?? '', ip: host, port: String(port), flags: 'master' };
   const master = new MapReply(Object.entries(fields).flat().map(bytes));
   const subcommand = arg(argv, 1).toLowerCase();

@@ -5,7 +5,7 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { ErrorReply, OK, type Reply } from '../../base/reply.ts';
-import { rejectionInCluster } from '../../embedded/cluster/route/rejected-command.ts';
+import { checkCommandInCluster } from '../../embedded/cluster/route/rejected-command.ts';
 import { integerArg } from '../../embedded/core/command/argument.ts';
 import { type Argv, arg, type Command, FLAGS } from '../../embedded/core/command/command.ts';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
@@ -13,20 +13,20 @@ import { keyPositions } from '../../embedded/core/command/key-spec.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { Context } from '../../embedded/core/run/context.ts';
 import { command, handlerOf } from '../../embedded/core/run/handler.ts';
-import { commandsOfServer, type Node } from './client-commands.ts';
+import { createStandaloneCommands, type NodeAddress } from './client-commands.ts';
 
 const NODE_ID = bytes('0'.repeat(40));
-const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
+const CROSS_SLOT_ERROR = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
 
 /**
  * Returns the command table for a cluster client. `node` is the address that CLUSTER SLOTS and CLUSTER NODES report.
  */
-export function commandsOfNode(core: Core, node: Node): CommandsByName {
-  const commands = commandsOfServer(core);
+export function createClusterCommands(core: Core, node: NodeAddress): CommandsByName {
+  const commands = createStandaloneCommands(core);
   const discard = commands.get('discard');
   return {
     get(name) {
-      if (name === 'cluster') return clusterCommand(node);
+      if (name === 'cluster') return createClusterCommand(node);
       if (NO_OP_COMMANDS.has(name)) return { ...clusterRow, name, arity: 1 };
       const row = commands.get(name);
       if (row === undefined) return undefined;
@@ -55,8 +55,8 @@ const clusterRow = command(
 );
 
 /** Returns a CLUSTER command that describes one node with all slots. */
-export function clusterCommand(node: Node): Command {
-  return { ...clusterRow, handler: (ctx: Context, argv) => describeCluster(ctx, node, argv) };
+export function createClusterCommand(node: NodeAddress): Command {
+  return { ...clusterRow, handler: (ctx: Context, argv) => replyToClusterCommand(ctx, node, argv) };
 }
 
 /**
@@ -69,8 +69,8 @@ function withClusterChecks(row: Command): Command {
   return {
     ...row,
     handler: (ctx: Context, argv) => {
-      if (isCrossSlot(slotsOf(row, argv))) throw CROSS_SLOT;
-      return rejectionInCluster(row.fullName, argv, ctx.compat) ?? handler(ctx, argv);
+      if (isCrossSlot(slotsOf(row, argv))) throw CROSS_SLOT_ERROR;
+      return checkCommandInCluster(row.fullName, argv, ctx.compat) ?? handler(ctx, argv);
     },
   };
 }
@@ -84,7 +84,7 @@ function wrapMulti(multi: Command): Command {
       const { transaction } = ctx.session;
       if (transaction !== undefined)
         transaction.refusalOf = (command, words) =>
-          isCrossSlot(slotsOf(command, words)) ? CROSS_SLOT : undefined;
+          isCrossSlot(slotsOf(command, words)) ? CROSS_SLOT_ERROR : undefined;
       return reply;
     },
   };
@@ -99,7 +99,7 @@ function wrapExec(exec: Command, discard: Command | undefined): Command {
       if (!isCrossSlot(queue.flatMap((queued) => slotsOf(queued.command, queued.argv))))
         return handlerOf(exec)?.(ctx, argv) as Reply;
       if (discard !== undefined) handlerOf(discard)?.(ctx, argv);
-      throw CROSS_SLOT;
+      throw CROSS_SLOT_ERROR;
     },
   };
 }
@@ -113,7 +113,7 @@ function isCrossSlot(slots: readonly number[]): boolean {
   return slots.some((slot) => slot !== slots[0]);
 }
 
-function describeCluster({ db }: Context, { host, port }: Node, argv: Argv): Reply {
+function replyToClusterCommand({ db }: Context, { host, port }: NodeAddress, argv: Argv): Reply {
   const subcommand = arg(argv, 1).toLowerCase();
   const keysIn = (word: string | undefined): ByteString[] => {
     const slot = integerArg((word ?? '') as ByteString);
@@ -127,7 +127,7 @@ function describeCluster({ db }: Context, { host, port }: Node, argv: Argv): Rep
         `${NODE_ID} ${host}:${port}@${port + 10_000} myself,master - 0 0 1 connected 0-${SLOT_COUNT - 1}\n`,
       );
     case 'info':
-      return bytes(INFO.join('\r\n'));
+      return bytes(CLUSTER_INFO.join('\r\n'));
     case 'myid':
       return NODE_ID;
     case 'keyslot':
@@ -141,7 +141,7 @@ function describeCluster({ db }: Context, { host, port }: Node, argv: Argv): Rep
   }
 }
 
-const INFO = [
+const CLUSTER_INFO = [
   'cluster_enabled:1',
   'cluster_state:ok',
   'cluster_slots_assigned:16384',

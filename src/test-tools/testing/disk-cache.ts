@@ -19,7 +19,7 @@ const { mkdirSync, readFileSync, writeFileSync } = fs;
 const { createHash } = crypto;
 
 /** The number of hexadecimal digits in a file's name. */
-const NAME_DIGITS = 3;
+const FILE_NAME_HEX_DIGITS = 3;
 const CHECKSUM_BYTES = 20;
 /** Longer keys aren't cached. BullMQ's largest script has 40 kB. */
 const MAX_KEY_LENGTH = 2 ** 17;
@@ -32,7 +32,7 @@ type Entry = readonly [build: string, key: string, compiled: unknown];
 
 export class DiskCache implements CompileCache {
   readonly #directory: string;
-  readonly #build: string;
+  readonly #buildId: string;
   readonly #inMemory = new Map<string, unknown>();
   #inMemoryLength = 0;
   #writesLeft = MAX_WRITES;
@@ -40,7 +40,7 @@ export class DiskCache implements CompileCache {
   /** @param build identifies the compiler. Entries that another compiler wrote are ignored. */
   constructor(directory: string, build: string) {
     this.#directory = directory;
-    this.#build = build;
+    this.#buildId = build;
   }
 
   get<Compiled>(key: string, compile: () => Compiled): Compiled {
@@ -53,11 +53,11 @@ export class DiskCache implements CompileCache {
   }
 
   #readOrCompile<Compiled>(key: string, compile: () => Compiled): Compiled {
-    const path = `${this.#directory}/${hash(key).toString('hex').slice(0, NAME_DIGITS)}`;
+    const path = `${this.#directory}/${hash(key).toString('hex').slice(0, FILE_NAME_HEX_DIGITS)}`;
     const [build, storedKey, stored] = readEntry(path) ?? [];
-    if (build === this.#build && storedKey === key) return stored as Compiled;
+    if (build === this.#buildId && storedKey === key) return stored as Compiled;
     const compiled = compile();
-    if (this.#writesLeft-- > 0) this.#write(path, [this.#build, key, compiled]);
+    if (this.#writesLeft-- > 0) this.#write(path, [this.#buildId, key, compiled]);
     return compiled;
   }
 

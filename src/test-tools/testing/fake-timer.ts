@@ -13,7 +13,7 @@ export class FakeTimerWorld extends RealWorld {
   readonly #realm: TestRealm;
   readonly #timers = new Set<Timer>();
   #lastMicros = 0;
-  #hasEnded = false;
+  #isClosed = false;
 
   constructor(realm: TestRealm) {
     super();
@@ -21,7 +21,7 @@ export class FakeTimerWorld extends RealWorld {
   }
 
   override nowMs(): number {
-    return this.#hasEnded ? super.nowMs() : this.#realm.global.Date.now();
+    return this.#isClosed ? super.nowMs() : this.#realm.global.Date.now();
   }
 
   /**
@@ -35,7 +35,7 @@ export class FakeTimerWorld extends RealWorld {
   }
 
   override monotonicMs(): number {
-    return this.#hasEnded ? super.monotonicMs() : this.#realm.global.performance.now();
+    return this.#isClosed ? super.monotonicMs() : this.#realm.global.performance.now();
   }
 
   override random(): number {
@@ -43,13 +43,13 @@ export class FakeTimerWorld extends RealWorld {
   }
 
   override setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
-    if (this.#hasEnded) return { cancel: () => {} };
+    if (this.#isClosed) return { cancel: () => {} };
     // Capture clearTimeout now, because the test may have replaced the globals by the time the timer is cancelled.
     const { setTimeout, clearTimeout } = this.#realm.global;
     const handle = setTimeout(
       () => {
         this.#timers.delete(timer);
-        if (haveTestsEnded(this.#realm)) this.end();
+        if (haveTestsEnded(this.#realm)) this.close();
         else callback();
       },
       Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS),
@@ -67,8 +67,8 @@ export class FakeTimerWorld extends RealWorld {
   }
 
   /** Cancels all timers, and ignores any that are set later. */
-  end(): void {
-    this.#hasEnded = true;
+  close(): void {
+    this.#isClosed = true;
     for (const timer of this.#timers) timer.cancel();
   }
 }

@@ -43,20 +43,20 @@ export interface ExtraOptions {
 }
 
 /** The database to write to, and the prefix to add to each key. */
-export interface Target {
+export interface SeedTarget {
   readonly db: number;
   readonly keyPrefix: string;
 }
 
 /** Writes `data` into a database, replacing existing keys. */
-export function fill(engine: Engine, data: InitialData, { db, keyPrefix }: Target): void {
+export function writeInitialData(engine: Engine, data: InitialData, { db, keyPrefix }: SeedTarget): void {
   const before = /\bdb=(\d+)/.exec(String(engine.call('CLIENT', 'INFO')))?.[1] ?? 0;
   engine.call('SELECT', db);
   try {
     for (const [key, value] of Object.entries(data)) {
       const name = `${keyPrefix}${key}`;
       engine.call('DEL', name);
-      for (const [command, ...words] of requestsFor(value))
+      for (const [command, ...words] of buildSeedRequests(value))
         if (words.length > 0) engine.call(command, name, ...words);
     }
   } finally {
@@ -70,7 +70,7 @@ type Request = readonly [command: string, ...words: Word[]];
 const isSet = (value: unknown): value is ReadonlySet<Text> => types.isSet(value);
 const isMap = (value: unknown): value is ReadonlyMap<Text, Score> => types.isMap(value);
 
-function requestsFor(value: InitialValue): readonly Request[] {
+function buildSeedRequests(value: InitialValue): readonly Request[] {
   if (typeof value !== 'object' || types.isUint8Array(value)) return [['SET', value]];
   if (isSet(value)) return [['SADD', ...value]];
   if (isMap(value)) return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
@@ -84,11 +84,11 @@ function scoreOf(score: Score): Word {
 }
 
 /** Applies the {@link ExtraOptions} of an ioredis client to its server. */
-export function applyExtraOptions(engine: () => Engine, options: ExtraOptions & Partial<Target>): void {
+export function applyExtraOptions(engine: () => Engine, options: ExtraOptions & Partial<SeedTarget>): void {
   if (options.notifyKeyspaceEvents)
     engine().call('CONFIG', 'SET', 'notify-keyspace-events', options.notifyKeyspaceEvents);
   if (options.data === undefined) return;
-  fill(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
+  writeInitialData(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
   // `client.duplicate()` reuses these options, and must not write the initial data again.
   delete (options as { data?: InitialData }).data;
 }

@@ -5,16 +5,16 @@
  * Jest evaluates every module again for each test file, and a file ends before V8 has optimised the engine. Node's own
  * `require` evaluates it once. Only code is shared: each file gets new engines, which use that file's clock.
  */
-import { isObserved } from '../../embedded/engine/option/environment.ts';
+import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 import { mainGlobal } from '../intercept/base/realm.ts';
 import type * as WorkerCode from './jest-worker.ts';
-import { mirrorServers } from './mirror.ts';
+import { bridgeServers } from './mirror.ts';
 import { currentRealm, SERVERS_KEY } from './test-realm.ts';
 
 // Jest replaces `createRequire` in its sandboxes. Without `getBuiltinModule` (before Node 20.16), or under a tool that
 // keeps its state in the sandbox, `tidelock/register` creates the servers as usual.
 const nodeModule = mainGlobal.process.getBuiltinModule?.('node:module');
-if (nodeModule !== undefined && !isObserved() && !(SERVERS_KEY in globalThis)) {
+if (nodeModule !== undefined && !isRunningUnderTool() && !(SERVERS_KEY in globalThis)) {
   const shared: typeof WorkerCode = nodeModule.createRequire(import.meta.url)('../jest-worker.cjs');
-  Reflect.set(globalThis, SERVERS_KEY, mirrorServers(shared.createServers(currentRealm()), shared));
+  Reflect.set(globalThis, SERVERS_KEY, bridgeServers(shared.createServers(currentRealm()), shared));
 }

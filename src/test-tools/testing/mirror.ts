@@ -13,24 +13,24 @@ import type { Servers } from './servers.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 
-export function mirrorServers(servers: Servers, shared: typeof WorkerCode): Servers {
-  return new Mirror(shared).toSandbox(servers) as Servers;
+export function bridgeServers(servers: Servers, shared: typeof WorkerCode): Servers {
+  return new RealmBridge(shared).toSandbox(servers) as Servers;
 }
 
-class Mirror {
+class RealmBridge {
   /** The conversion for each prototype of the main realm. The sandbox's engine code only loads if one needs it. */
-  readonly #conversions: ReadonlyMap<unknown, (value: never) => unknown>;
+  readonly #converterByPrototype: ReadonlyMap<unknown, (value: never) => unknown>;
   readonly #wrappers = new WeakMap<object, object>();
   readonly #originals = new WeakMap<object, object>();
 
   constructor(shared: typeof WorkerCode) {
     const { toSandbox } = this;
-    this.#conversions = new Map<unknown, (value: never) => unknown>([
+    this.#converterByPrototype = new Map<unknown, (value: never) => unknown>([
       [mainGlobal.Array.prototype, (items: readonly unknown[]) => Array.from(items, toSandbox)],
-      [mainGlobal.Object.prototype, (object: object) => this.#copy(object)],
-      [mainGlobal.Promise.prototype, (promise: Promise<unknown>) => this.#follow(promise)],
-      [shared.Servers.prototype, (servers: object) => this.#wrap(servers, Object.prototype)],
-      [shared.Engine.prototype, (engine: object) => this.#wrap(engine, Engine.prototype)],
+      [mainGlobal.Object.prototype, (object: object) => this.#copyPlainObject(object)],
+      [mainGlobal.Promise.prototype, (promise: Promise<unknown>) => this.#convertPromise(promise)],
+      [shared.Servers.prototype, (servers: object) => this.#wrapInstance(servers, Object.prototype)],
+      [shared.Engine.prototype, (engine: object) => this.#wrapInstance(engine, Engine.prototype)],
       [shared.CommandError.prototype, (error: Error) => Object.setPrototypeOf(error, CommandError.prototype)],
       ...(['Error', 'TypeError', 'RangeError'] as const).map(
         (name) =>
@@ -47,7 +47,7 @@ class Mirror {
     if (typeof value !== 'object' || value === null) return value;
     return (
       this.#wrappers.get(value) ??
-      this.#conversions.get(Object.getPrototypeOf(value))?.(value as never) ??
+      this.#converterByPrototype.get(Object.getPrototypeOf(value))?.(value as never) ??
       value
     );
   };
@@ -61,11 +61,12 @@ class Mirror {
   /** Uses a proxy, so that a class such as ioredis's `Connector` can still be constructed. */
   #wrapFunction(original: Callable): Callable {
     return new Proxy(original, {
-      apply: (_, self, args) => this.#run(() => original.apply(this.#toMain(self), args.map(this.#toMain))),
+      apply: (_, self, args) =>
+        this.#runAndConvert(() => original.apply(this.#toMain(self), args.map(this.#toMain))),
     });
   }
 
-  #run(action: () => unknown): unknown {
+  #runAndConvert(action: () => unknown): unknown {
     try {
       return this.toSandbox(action());
     } catch (error) {
@@ -73,41 +74,46 @@ class Mirror {
     }
   }
 
-  #follow(promise: Promise<unknown>): Promise<unknown> {
+  #convertPromise(promise: Promise<unknown>): Promise<unknown> {
     return Promise.resolve(promise).then(this.toSandbox, (error) => Promise.reject(this.toSandbox(error)));
   }
 
   /** Copies a plain object. Getters, such as a listener's `port`, stay live. */
-  #copy(original: object): object {
+  #copyPlainObject(original: object): object {
     const copy = {};
-    for (const key of Reflect.ownKeys(original)) this.#define(copy, original, key, original);
+    for (const key of Reflect.ownKeys(original)) this.#defineForwardedProperty(copy, original, key, original);
     this.#wrappers.set(original, copy);
     return copy;
   }
 
   /** Returns an object with the given prototype, whose members forward to those of a class instance. */
-  #wrap(original: object, prototype: object): object {
+  #wrapInstance(original: object, prototype: object): object {
     const members = Object.getPrototypeOf(original);
     const wrapper = Object.create(prototype);
     for (const key of Reflect.ownKeys(members))
-      if (key !== 'constructor') this.#define(wrapper, original, key, members);
+      if (key !== 'constructor') this.#defineForwardedProperty(wrapper, original, key, members);
     for (const key of Reflect.ownKeys(original))
-      Object.defineProperty(wrapper, key, { ...this.#forward(original, key), enumerable: true });
+      Object.defineProperty(wrapper, key, {
+        ...this.#createForwardingDescriptor(original, key),
+        enumerable: true,
+      });
     this.#wrappers.set(original, wrapper);
     this.#originals.set(wrapper, original);
     return wrapper;
   }
 
   /** Defines the counterpart of a property that `owner`, the original or its prototype, defines. */
-  #define(target: object, original: object, key: PropertyKey, owner: object): void {
+  #defineForwardedProperty(target: object, original: object, key: PropertyKey, owner: object): void {
     const { get, value, enumerable = false } = Object.getOwnPropertyDescriptor(owner, key) ?? {};
-    const property = get ? this.#forward(original, key) : { value: this.toSandbox(value), writable: true };
+    const property = get
+      ? this.#createForwardingDescriptor(original, key)
+      : { value: this.toSandbox(value), writable: true };
     Object.defineProperty(target, key, { ...property, enumerable, configurable: true });
   }
 
-  #forward(original: object, key: PropertyKey): PropertyDescriptor {
+  #createForwardingDescriptor(original: object, key: PropertyKey): PropertyDescriptor {
     return {
-      get: () => this.#run(() => Reflect.get(original, key)),
+      get: () => this.#runAndConvert(() => Reflect.get(original, key)),
       set: (value) => void Reflect.set(original, key, value),
       configurable: true,
     };

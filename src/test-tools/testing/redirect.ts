@@ -13,11 +13,11 @@ import { servers } from './global-servers.ts';
 import { currentRealm, haveTestsEnded } from './test-realm.ts';
 import { registerUpstash } from './upstash.ts';
 
-const REDIRECTED = Symbol.for('tidelock.redirected');
+const REDIRECTED_FLAG_KEY = Symbol.for('tidelock.redirected');
 
 /** Whether clients have been redirected in this realm. */
 export function isRedirected(): boolean {
-  return REDIRECTED in servers;
+  return REDIRECTED_FLAG_KEY in servers;
 }
 
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
@@ -44,7 +44,7 @@ function hookClients(
   const realm = currentRealm();
   if (realm.jest !== undefined) redirectLibrariesInJest(router, realm.jest);
   else if (!isRedirected()) redirectLibraries(router);
-  Object.defineProperty(servers, REDIRECTED, { value: true });
+  Object.defineProperty(servers, REDIRECTED_FLAG_KEY, { value: true });
   hookSockets();
   if (usesUpstash(environment)) registerUpstash(router, environment, coversFetch);
   return { router, hasEnded: () => haveTestsEnded(realm) };

@@ -3,7 +3,7 @@ import { RealWorld } from '../../base/world.ts';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import { namesOf } from '../../embedded/network/command-names.ts';
+import { getNameTable } from '../../embedded/network/command-names.ts';
 import { InProcessSocket } from '../../embedded/network/in-process-socket.ts';
 import {
   type SocketlessOptions,
@@ -13,24 +13,24 @@ import {
 import { fetchFromEngine } from '../../embedded/upstash/fetch.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../intercept/base/address.ts';
 import type { AddressRouter } from '../intercept/base/router.ts';
-import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
-import { commandsOfNode } from './cluster.ts';
+import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
+import { createClusterCommands } from './cluster.ts';
 import { applyExtraOptions } from './initial-data.ts';
 import type { TestRealm } from './test-realm.ts';
-import { localSocket, type ReopenableListener, socketPath } from './unix-socket.ts';
-import type { ThreadGate } from './worker-thread.ts';
+import { createLocalSocketListener, createSocketPath, type ReopenableListener } from './unix-socket.ts';
+import type { ParentThreadLink } from './worker-thread.ts';
 
 /**
  * The address that cluster and Sentinel clients are told to connect to. It is only a placeholder, because their
  * connections are redirected to the engine's local socket anyway.
  */
-const NODE: Node = { host: 'localhost', port: 6379 };
+const PLACEHOLDER_NODE_ADDRESS: NodeAddress = { host: 'localhost', port: 6379 };
 
 /** The command table for each kind of client that connects over a socket. */
-const COMMANDS = {
-  single: commandsOfServer,
-  cluster: (core: Core) => commandsOfNode(core, NODE),
-  sentinel: (core: Core) => commandsOfSentinel(core, NODE),
+const COMMANDS_BY_CLIENT_KIND = {
+  single: createStandaloneCommands,
+  cluster: (core: Core) => createClusterCommands(core, PLACEHOLDER_NODE_ADDRESS),
+  sentinel: (core: Core) => createSentinelCommands(core, PLACEHOLDER_NODE_ADDRESS),
 } as const;
 
 /** The part of `Servers` that a router uses. */
@@ -49,10 +49,10 @@ export class LocalRouter implements AddressRouter {
    * Each engine's command table for in-process clients. Connections that share a table also share its cache of command
    * names.
    */
-  readonly #commands = new Map<Engine, CommandsByName>();
+  readonly #commandsByEngine = new Map<Engine, CommandsByName>();
   #refusedPath: string | undefined;
   /** Each engine's socket path, by kind of client. */
-  readonly #paths = {
+  readonly #socketPathsByKind = {
     single: new Map<Engine, string>(),
     cluster: new Map<Engine, string>(),
     sentinel: new Map<Engine, string>(),
@@ -91,19 +91,19 @@ export class LocalRouter implements AddressRouter {
 
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
     const engine = this.#registry.at(address);
-    return this.#socketless(engine, this.#commandsOf(engine), via);
+    return this.#createSocketlessOptions(engine, this.#commandsOf(engine), via);
   }
 
-  connectToCluster(addresses: readonly Address[], node: Node): SocketlessOptions {
+  connectToCluster(addresses: readonly Address[], node: NodeAddress): SocketlessOptions {
     const engine = this.#registry.join(addresses);
-    return this.#socketless(engine, commandsOfNode(engine.core, node), addresses);
+    return this.#createSocketlessOptions(engine, createClusterCommands(engine.core, node), addresses);
   }
 
   openSocket(options: ConnectOptions): InProcessSocket | ConnectOptions {
     const address = toAddress(options);
     const engine = this.#registry.at(address);
     const refusedAt = this.isReachable([address]) ? undefined : options;
-    const stream = new SocketlessStream(engine.core, namesOf(this.#commandsOf(engine)), {
+    const stream = new SocketlessStream(engine.core, getNameTable(this.#commandsOf(engine)), {
       ...this.#socketOptions,
       refusedAt,
     });
@@ -111,20 +111,22 @@ export class LocalRouter implements AddressRouter {
   }
 
   pathTo(address: Address, via: readonly Address[] = [address]): string {
-    return this.isReachable(via) ? this.#socketOf(this.#registry.at(address), 'single') : this.refusedPath;
+    return this.isReachable(via)
+      ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single')
+      : this.refusedPath;
   }
 
   pathToCluster(addresses: readonly Address[]): string {
     if (!this.isReachable(addresses)) return this.refusedPath;
-    return this.#socketOf(this.#registry.join(addresses), 'cluster');
+    return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster');
   }
 
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
     if (!this.isReachable(sentinels)) return this.refusedPath;
-    return this.#socketOf(this.#registry.at({ host: name }), 'sentinel');
+    return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel');
   }
 
-  findClusterNode(seeds: readonly Address[], address: Address): Node | undefined {
+  findClusterNode(seeds: readonly Address[], address: Address): NodeAddress | undefined {
     const { nodes = [] } = this.cluster ?? {};
     const place = normalizeAddress(address);
     if (!this.isReachable(seeds)) return undefined;
@@ -142,7 +144,7 @@ export class LocalRouter implements AddressRouter {
   }
 
   get refusedPath(): string {
-    return (this.#refusedPath ??= socketPath(new RealWorld().randomName(8)));
+    return (this.#refusedPath ??= createSocketPath(new RealWorld().randomName(8)));
   }
 
   /** Answers a request in Upstash's REST protocol. If the server is stopped, it rejects like `fetch`. */
@@ -155,12 +157,16 @@ export class LocalRouter implements AddressRouter {
   }
 
   #commandsOf(engine: Engine): CommandsByName {
-    const commands = this.#commands.get(engine) ?? commandsOfServer(engine.core);
-    this.#commands.set(engine, commands);
+    const commands = this.#commandsByEngine.get(engine) ?? createStandaloneCommands(engine.core);
+    this.#commandsByEngine.set(engine, commands);
     return commands;
   }
 
-  #socketless(engine: Engine, commands: CommandsByName, via: readonly Address[]): SocketlessOptions {
+  #createSocketlessOptions(
+    engine: Engine,
+    commands: CommandsByName,
+    via: readonly Address[],
+  ): SocketlessOptions {
     return socketless(engine.core, {
       commands,
       ...this.#socketOptions,
@@ -169,11 +175,11 @@ export class LocalRouter implements AddressRouter {
   }
 
   /** Returns the path of the engine's socket for this kind of client, and opens the socket on first use. */
-  #socketOf(engine: Engine, kind: keyof typeof COMMANDS): string {
-    const known = this.#paths[kind].get(engine);
+  #getOrOpenSocketPath(engine: Engine, kind: keyof typeof COMMANDS_BY_CLIENT_KIND): string {
+    const known = this.#socketPathsByKind[kind].get(engine);
     if (known !== undefined) return known;
-    const socket = localSocket(engine.core, COMMANDS[kind](engine.core));
-    this.#paths[kind].set(engine, socket.path);
+    const socket = createLocalSocketListener(engine.core, COMMANDS_BY_CLIENT_KIND[kind](engine.core));
+    this.#socketPathsByKind[kind].set(engine, socket.path);
     void this.#registry.addEntrance(engine, socket);
     return socket.path;
   }
@@ -181,19 +187,19 @@ export class LocalRouter implements AddressRouter {
 
 /** Connects the clients in a worker thread to the engines of its parent thread, over a socket. */
 export class WorkerRouter extends LocalRouter {
-  readonly #gate: ThreadGate;
+  readonly #parentLink: ParentThreadLink;
 
-  constructor(registry: Registry, realm: TestRealm, gate: ThreadGate) {
+  constructor(registry: Registry, realm: TestRealm, gate: ParentThreadLink) {
     super(registry, realm);
-    this.#gate = gate;
+    this.#parentLink = gate;
   }
 
   override connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
-    return this.#gate.connector('pathTo', address, via);
+    return this.#parentLink.createConnectorOptions('pathTo', address, via);
   }
 
   override connectToCluster(addresses: readonly Address[]): SocketlessOptions {
-    return this.#gate.connector('pathToCluster', addresses);
+    return this.#parentLink.createConnectorOptions('pathToCluster', addresses);
   }
 
   override openSocket(options: ConnectOptions): ConnectOptions {
@@ -201,14 +207,14 @@ export class WorkerRouter extends LocalRouter {
   }
 
   override pathTo(address: Address, via: readonly Address[] = [address]): string {
-    return this.#gate.path('pathTo', address, via);
+    return this.#parentLink.openProxySocket('pathTo', address, via);
   }
 
   override pathToCluster(addresses: readonly Address[]): string {
-    return this.#gate.path('pathToCluster', addresses);
+    return this.#parentLink.openProxySocket('pathToCluster', addresses);
   }
 
   override pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
-    return this.#gate.path('pathToSentinel', name, sentinels);
+    return this.#parentLink.openProxySocket('pathToSentinel', name, sentinels);
   }
 }

@@ -4,12 +4,12 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
 /** Returns the absolute path of a built file, which also works in a project that doesn't depend on tidelock itself. */
-export function resolveOwnFile(name: string): string {
+export function resolveTidelockFile(name: string): string {
   return join(dirname(createRequire(import.meta.url).resolve('tidelock/register')), name);
 }
 
 /** Puts a file at the start of an option that takes one file or several. */
-export function addFirst(file: string, others: string | readonly string[] = []): string[] {
+export function prependFile(file: string, others: string | readonly string[] = []): string[] {
   return [file, ...[others].flat().filter((each) => each !== file)];
 }
 
@@ -44,10 +44,10 @@ export function addToJestConfig<Config extends object>(config: Config, shareCode
         "Call withTidelock() in each project's own configuration instead of in the root configuration.",
     );
   };
-  const registering = addFirst(resolveOwnFile('register.cjs'), setupFiles);
+  const registering = prependFile(resolveTidelockFile('register.cjs'), setupFiles);
   return {
     ...config,
-    setupFiles: shareCode ? addFirst(resolveOwnFile('jest-setup.cjs'), registering) : registering,
+    setupFiles: shareCode ? prependFile(resolveTidelockFile('jest-setup.cjs'), registering) : registering,
     ...(projects && { projects: projects.map(addToProject) }),
   };
 }

@@ -31,30 +31,35 @@ export interface ServersOptions extends ServerSettings {
   readonly passthrough?: readonly Address[];
 }
 
-const SETTINGS = ['password', 'databases', 'config'];
+const SERVER_SETTING_NAMES = ['password', 'databases', 'config'];
 
 /** The validated options of `servers.configure`. The methods expect normalized addresses. */
 export class ServersConfig {
-  readonly #shared: ServerSettings;
-  readonly #listed: ReadonlyMap<string, ServerSettings> | undefined;
+  readonly #commonSettings: ServerSettings;
+  readonly #settingsByAddress: ReadonlyMap<string, ServerSettings> | undefined;
   readonly #passthrough: ReadonlySet<string>;
 
   /** @throws TypeError for an unknown option or an invalid address */
   constructor(options: ServersOptions, environment: NodeJS.ProcessEnv) {
-    checkOptions(options, [...SETTINGS, 'addresses', 'passthrough'], {
-      what: 'servers.configure',
+    checkOptions(options, [...SERVER_SETTING_NAMES, 'addresses', 'passthrough'], {
+      ownerName: 'servers.configure',
       aliases: { requirepass: 'password' },
     });
-    const { addresses, passthrough = [], ...shared } = { ...readEnvironment(environment), ...options };
+    const {
+      addresses,
+      passthrough = [],
+      ...shared
+    } = { ...readOptionsFromEnvironment(environment), ...options };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
       if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
-    this.#shared = shared;
-    this.#listed = addresses && new Map(addresses.map((each) => [parseAddress(each), ownSettings(each)]));
+    this.#commonSettings = shared;
+    this.#settingsByAddress =
+      addresses && new Map(addresses.map((each) => [parseAddress(each), extractAddressSettings(each)]));
     this.#passthrough = new Set(passthrough.map(parseAddress));
   }
 
   exists(address: string): boolean {
-    return this.#listed?.has(address) ?? true;
+    return this.#settingsByAddress?.has(address) ?? true;
   }
 
   passesThrough(address: string): boolean {
@@ -62,7 +67,7 @@ export class ServersConfig {
   }
 
   settingsFor(address: string): ServerSettings {
-    return { ...this.#shared, ...this.#listed?.get(address) };
+    return { ...this.#commonSettings, ...this.#settingsByAddress?.get(address) };
   }
 }
 
@@ -75,14 +80,16 @@ function parseAddress(address: Address): string {
   }
 }
 
-function ownSettings(address: Address): ServerSettings {
+function extractAddressSettings(address: Address): ServerSettings {
   if (typeof address !== 'object') return {};
-  checkOptions(address, [...SETTINGS, 'host', 'port'], { what: 'an address of servers.configure' });
+  checkOptions(address, [...SERVER_SETTING_NAMES, 'host', 'port'], {
+    ownerName: 'an address of servers.configure',
+  });
   const { host: _host, port: _port, ...settings } = address;
   return settings;
 }
 
-function readEnvironment(environment: NodeJS.ProcessEnv): ServersOptions {
+function readOptionsFromEnvironment(environment: NodeJS.ProcessEnv): ServersOptions {
   const {
     TIDELOCK_ADDRESSES: addresses,
     TIDELOCK_PASSWORD: password,

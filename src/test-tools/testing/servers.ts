@@ -11,20 +11,20 @@ import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 import type { StartedCluster, StartedNode, StartedReplicaSet } from '../intercept/base/started-group.ts';
-import type { Node } from './client-commands.ts';
+import type { NodeAddress } from './client-commands.ts';
 import { findDiskCache } from './disk-cache.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
 import { currentRealm, haveTestsEnded, type TestRealm } from './test-realm.ts';
 import type { ReopenableListener } from './unix-socket.ts';
-import { gateOfParent } from './worker-thread.ts';
+import { findParentThreadLink } from './worker-thread.ts';
 
 /** Shared by all test files that use this copy of the code. */
 const compileCache = findDiskCache();
 
 /** How often to check whether the test file has finished. */
-const END_CHECK_MS = 1_000;
+const TEST_END_POLL_INTERVAL_MS = 1_000;
 
 /**
  * The embedded servers that clients connect to in tests, one for each address. Use the shared `servers` object to seed,
@@ -66,13 +66,13 @@ export class Servers {
   readonly #engines = new Map<string, Engine>();
   readonly #emptySnapshots = new Map<Engine, Snapshot>();
   /** Addresses at which an engine has a real TCP listener. */
-  readonly #listening = new Set<string>();
+  readonly #listeningAddresses = new Set<string>();
   readonly #realm: TestRealm;
   #config: ServersConfig;
-  readonly #entrances = new Map<Engine, ReopenableListener[]>();
-  readonly #stopped = new Set<Engine>();
+  readonly #listenersByEngine = new Map<Engine, ReopenableListener[]>();
+  readonly #stoppedEngines = new Set<Engine>();
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
-  readonly #gate = gateOfParent();
+  readonly #parentLink = findParentThreadLink();
   /** @internal */
   readonly router: LocalRouter;
 
@@ -80,7 +80,9 @@ export class Servers {
   constructor(realm: TestRealm = currentRealm()) {
     this.#realm = realm;
     this.#config = new ServersConfig({}, realm.global.process.env);
-    this.router = this.#gate ? new WorkerRouter(this, realm, this.#gate) : new LocalRouter(this, realm);
+    this.router = this.#parentLink
+      ? new WorkerRouter(this, realm, this.#parentLink)
+      : new LocalRouter(this, realm);
   }
 
   /**
@@ -130,14 +132,14 @@ export class Servers {
    * ```
    */
   at(address?: Address): Engine {
-    if (this.#gate !== undefined)
+    if (this.#parentLink !== undefined)
       throw new Error(
         'The embedded servers belong to the thread that started this worker. In a worker, use a Redis client instead of `servers`.',
       );
     const normalizedAddress = normalizeAddress(address);
     return (
       this.#engines.get(normalizedAddress) ??
-      this.#add(normalizedAddress, this.#createEngine(this.#config.settingsFor(normalizedAddress)))
+      this.#registerEngine(normalizedAddress, this.#createEngine(this.#config.settingsFor(normalizedAddress)))
     );
   }
 
@@ -171,10 +173,10 @@ export class Servers {
    */
   async stop(address?: Address): Promise<void> {
     const engine = this.at(address);
-    if (this.#stopped.has(engine)) return;
-    this.#stopped.add(engine);
+    if (this.#stoppedEngines.has(engine)) return;
+    this.#stoppedEngines.add(engine);
     for (const type of ['normal', 'pubsub']) engine.call('CLIENT', 'KILL', 'TYPE', type);
-    await Promise.all(this.#entrancesOf(engine).map((each) => each.close()));
+    await Promise.all(this.#listenersOf(engine).map((each) => each.close()));
   }
 
   /**
@@ -187,7 +189,7 @@ export class Servers {
    * ```
    */
   async start(address?: Address): Promise<void> {
-    await this.#open(this.at(address));
+    await this.#reopenListeners(this.at(address));
   }
 
   /**
@@ -195,8 +197,8 @@ export class Servers {
    * setup files use this; tests rarely need it.
    */
   async addEntrance(engine: Engine, entrance: ReopenableListener): Promise<void> {
-    this.#entrancesOf(engine).push(entrance);
-    if (!this.#stopped.has(engine)) await entrance.open();
+    this.#listenersOf(engine).push(entrance);
+    if (!this.#stoppedEngines.has(engine)) await entrance.open();
   }
 
   /**
@@ -210,7 +212,7 @@ export class Servers {
    * ```
    */
   reset(): void {
-    for (const engine of this.#stopped) void this.#open(engine);
+    for (const engine of this.#stoppedEngines) void this.#reopenListeners(engine);
     for (const [engine, blank] of this.#emptySnapshots) engine.restore(blank);
     for (const group of [this.cluster, this.replicaSet]) group?.nodes.forEach(flushNode);
   }
@@ -222,9 +224,9 @@ export class Servers {
    */
   async release(): Promise<void> {
     for (const { core } of this.#emptySnapshots.keys())
-      if (core.world instanceof FakeTimerWorld) core.world.end();
+      if (core.world instanceof FakeTimerWorld) core.world.close();
     const unused = [...this.#emptySnapshots.keys()].filter(({ core }) => core.clients.sessions.size === 0);
-    await Promise.all(unused.flatMap((engine) => this.#entrancesOf(engine).map((each) => each.close())));
+    await Promise.all(unused.flatMap((engine) => this.#listenersOf(engine).map((each) => each.close())));
   }
 
   /**
@@ -233,12 +235,12 @@ export class Servers {
    */
   addListeningAddress(engine: Engine, address: Address): void {
     this.#engines.set(normalizeAddress(address), engine);
-    this.#listening.add(normalizeAddress(address));
+    this.#listeningAddresses.add(normalizeAddress(address));
   }
 
   /** @internal */
   listensAt(address: Address): boolean {
-    return this.#listening.has(normalizeAddress(address));
+    return this.#listeningAddresses.has(normalizeAddress(address));
   }
 
   /**
@@ -260,14 +262,15 @@ export class Servers {
       const normalizedAddress = normalizeAddress(address);
       const engine = this.#engines.get(normalizedAddress);
       return (
-        (this.#exists(normalizedAddress) || this.isReal(address)) && !(engine && this.#stopped.has(engine))
+        (this.#exists(normalizedAddress) || this.isReal(address)) &&
+        !(engine && this.#stoppedEngines.has(engine))
       );
     });
   }
 
   /** @internal */
   isStopped(engine: Engine): boolean {
-    return this.#stopped.has(engine);
+    return this.#stoppedEngines.has(engine);
   }
 
   /**
@@ -286,7 +289,7 @@ export class Servers {
    * @param addresses the client's seed nodes
    * @param node the address that the cluster reports for its only node
    */
-  connectToCluster(addresses: readonly Address[], node: Node): SocketlessOptions {
+  connectToCluster(addresses: readonly Address[], node: NodeAddress): SocketlessOptions {
     return this.router.connectToCluster(addresses, node);
   }
 
@@ -317,17 +320,18 @@ export class Servers {
   }
 
   #exists(normalizedAddress: string): boolean {
-    return this.#config.exists(normalizedAddress) || this.#listening.has(normalizedAddress);
+    return this.#config.exists(normalizedAddress) || this.#listeningAddresses.has(normalizedAddress);
   }
 
-  #entrancesOf(engine: Engine): ReopenableListener[] {
-    const known = this.#entrances.get(engine) ?? [];
-    this.#entrances.set(engine, known);
+  #listenersOf(engine: Engine): ReopenableListener[] {
+    const known = this.#listenersByEngine.get(engine) ?? [];
+    this.#listenersByEngine.set(engine, known);
     return known;
   }
 
-  async #open(engine: Engine): Promise<void> {
-    if (this.#stopped.delete(engine)) await Promise.all(this.#entrancesOf(engine).map((each) => each.open()));
+  async #reopenListeners(engine: Engine): Promise<void> {
+    if (this.#stoppedEngines.delete(engine))
+      await Promise.all(this.#listenersOf(engine).map((each) => each.open()));
   }
 
   #createEngine(settings: ServerSettings): Engine {
@@ -335,7 +339,7 @@ export class Servers {
     return new Engine({ world: new FakeTimerWorld(this.#realm), ...options, ...settings });
   }
 
-  #add(normalizedAddress: string, engine: Engine): Engine {
+  #registerEngine(normalizedAddress: string, engine: Engine): Engine {
     engine.core.compileCache = compileCache;
     this.#engines.set(normalizedAddress, engine);
     this.#emptySnapshots.set(engine, engine.snapshot());
@@ -362,7 +366,7 @@ export function createServers(realm: TestRealm): Servers {
   const world = new RealWorld();
   const look = (): void => {
     if (haveTestsEnded(realm)) void servers.release();
-    else world.setTimer(look, END_CHECK_MS);
+    else world.setTimer(look, TEST_END_POLL_INTERVAL_MS);
   };
   if (realm.jest !== undefined) look();
   return servers;

@@ -18,11 +18,11 @@ export interface Hooks {
 }
 
 /** The host name under which the test file's engine is registered, chosen so that it can't clash with a real host. */
-const TEST_SERVER = 'server-of-tests';
+const TEST_SERVER_HOST = 'server-of-tests';
 
 /** The engine of the test server. */
-export function engineOfTests(servers: Servers): Engine {
-  return servers.at(TEST_SERVER);
+export function getTestEngine(servers: Servers): Engine {
+  return servers.at(TEST_SERVER_HOST);
 }
 
 /**
@@ -30,12 +30,12 @@ export function engineOfTests(servers: Servers): Engine {
  * uses Upstash. Each test's changes are rolled back afterwards, while data written in `beforeAll` stays. With
  * `isSynchronous`, the variables are set before this function returns its promise.
  */
-export async function serveTests(
+export async function setUpTestServer(
   servers: Servers,
   { beforeEach, afterEach, isSynchronous = false }: Hooks & { readonly isSynchronous?: boolean },
   environment: Record<string, string | undefined>,
 ): Promise<void> {
-  const engine = engineOfTests(servers);
+  const engine = getTestEngine(servers);
   let before: Snapshot;
   beforeEach(() => {
     before = engine.snapshot();

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { Acceptor } from '../../embedded/network/acceptor.ts';
+import { ConnectionAcceptor } from '../../embedded/network/acceptor.ts';
 import { closeServer, listenAt } from '../../embedded/network/listener.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 
@@ -27,13 +27,13 @@ export interface ReopenableListener {
 }
 
 /** Creates a socket listener that serves `commands`. Call `open` to start it. */
-export function localSocket(
+export function createLocalSocketListener(
   core: Core,
   commands: CommandsByName,
   platform: NodeJS.Platform = process.platform,
 ): ReopenableListener & { readonly path: string } {
-  const path = socketPath(core.world.randomName(8), platform);
-  const acceptor = new Acceptor(core, commands);
+  const path = createSocketPath(core.world.randomName(8), platform);
+  const acceptor = new ConnectionAcceptor(core, commands);
   let opening: Promise<Server> | undefined;
   return {
     path,
@@ -51,17 +51,17 @@ export function localSocket(
 }
 
 /** Returns an unused socket path. If it is a file, it is removed when the process exits. */
-export function socketPath(random: string, platform: NodeJS.Platform = process.platform): string {
+export function createSocketPath(random: string, platform: NodeJS.Platform = process.platform): string {
   const name = `tidelock-${random}`;
   if (platform === 'linux') return `\0${name}`;
   if (platform === 'win32') return `\\\\.\\pipe\\${name}`;
   const path = join(tmpdir(), `${name}.sock`);
-  oncePerProcess('socket files', removeAtExit).add(path);
+  oncePerProcess('socket files', createExitCleanupSet).add(path);
   return path;
 }
 
 /** Returns a set of files to delete on exit. Listens on the real `process`, because Jest's copy never emits `exit`. */
-function removeAtExit(): Set<string> {
+function createExitCleanupSet(): Set<string> {
   const paths = new Set<string>();
   mainGlobal.process.once('exit', () => {
     for (const path of paths) rmSync(path, { force: true });

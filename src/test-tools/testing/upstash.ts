@@ -25,7 +25,7 @@ type Environment = Record<string, string | undefined>;
 /** The URL that represents the default server. It can never resolve, so a request that escapes the hook fails. */
 const PLACEHOLDER_URL = 'http://tidelock.invalid';
 
-interface Routing {
+interface RoutingOptions {
   /** Whether requests to loopback addresses are redirected too. */
   readonly replacesLocal?: boolean;
   /** The address that replaces all remote hosts. By default, each host has its own engine. */
@@ -34,9 +34,13 @@ interface Routing {
   readonly covers?: (init: unknown) => boolean;
 }
 
-const HOOK = Symbol.for('tidelock.fetch-hook');
+const FETCH_HOOK_KEY = Symbol.for('tidelock.fetch-hook');
 type Fetch = typeof fetch & {
-  readonly [HOOK]?: { routing: Routing; readonly router: Router; readonly original: typeof fetch };
+  readonly [FETCH_HOOK_KEY]?: {
+    routing: RoutingOptions;
+    readonly router: Router;
+    readonly original: typeof fetch;
+  };
 };
 
 /**
@@ -46,7 +50,7 @@ type Fetch = typeof fetch & {
 export function registerUpstash(
   router: Router,
   environment: Environment,
-  covers: NonNullable<Routing['covers']> = () => true,
+  covers: NonNullable<RoutingOptions['covers']> = () => true,
 ): void {
   const [url = PLACEHOLDER_URL] = upstashUrls(environment);
   for (const [name, value] of Object.entries(upstashVariables(url, 'tidelock'))) environment[name] ||= value;
@@ -70,10 +74,10 @@ export function serveUpstash(
 }
 
 /** Answers the SDK's requests in this process, so that they work under fake timers and never reach the real service. */
-function hookFetch(router: Router, environment: Environment, routing: Routing): void {
+function hookFetch(router: Router, environment: Environment, routing: RoutingOptions): void {
   const current: Fetch | undefined = globalThis.fetch;
   if (current === undefined) return;
-  const installed = current[HOOK];
+  const installed = current[FETCH_HOOK_KEY];
   if (installed?.router === router) {
     installed.routing = { ...installed.routing, ...routing };
     return;
@@ -83,17 +87,21 @@ function hookFetch(router: Router, environment: Environment, routing: Routing): 
   const state = { routing, router, original };
   const fetch = interceptFetch(original, environment, (url, init) => {
     if (state.routing.covers?.(init) === false) return undefined;
-    const address = route(router, url, state.routing);
+    const address = findEmbeddedAddress(router, url, state.routing);
     return address && ((request) => router.fetch(address, request));
   });
-  globalThis.fetch = Object.assign(fetch, { [HOOK]: state });
+  globalThis.fetch = Object.assign(fetch, { [FETCH_HOOK_KEY]: state });
 }
 
 /**
  * Returns the embedded server's address for a URL, or undefined to let the request through. As at Upstash, a URL
  * without a port has the same data as `rediss://host:6379`.
  */
-function route(router: Router, url: URL, { replacesLocal, remote }: Routing): Address | undefined {
+function findEmbeddedAddress(
+  router: Router,
+  url: URL,
+  { replacesLocal, remote }: RoutingOptions,
+): Address | undefined {
   if (url.origin === PLACEHOLDER_URL) return {};
   const address = { host: url.hostname, ...(url.port !== '' && { port: Number(url.port) }) };
   if (router.isReal(address)) return undefined;

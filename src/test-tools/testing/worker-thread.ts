@@ -17,22 +17,22 @@ import type { SocketlessOptions } from '../../embedded/network/ioredis-connector
 import type { Address } from '../intercept/base/address.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
-import { socketPath } from './unix-socket.ts';
+import { createSocketPath } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */
-export interface Paths {
+export interface SocketPathProvider {
   pathTo(address: Address, via?: readonly Address[]): string;
   pathToCluster(addresses: readonly Address[]): string;
   pathToSentinel(name: string, sentinels?: readonly Address[]): string;
 }
 
-/** A worker's request for a socket: the name of a `Paths` method, followed by its arguments. */
+/** A worker's request for a socket: the name of a `SocketPathProvider` method, followed by its arguments. */
 type SocketRequest = {
-  readonly [Name in keyof Paths]: readonly [Name, ...Parameters<Paths[Name]>];
-}[keyof Paths];
+  readonly [Name in keyof SocketPathProvider]: readonly [Name, ...Parameters<SocketPathProvider[Name]>];
+}[keyof SocketPathProvider];
 
 /** The environment data that a parent thread passes to its workers. */
-interface Parent {
+interface ParentThreadData {
   readonly path: string;
   readonly threadId: number;
   /**
@@ -42,25 +42,25 @@ interface Parent {
   readonly vitest: string | undefined;
 }
 
-const KEY = 'tidelock.servers';
+const ENVIRONMENT_DATA_KEY = 'tidelock.servers';
 const REQUEST_TERMINATOR = '\n';
 
 /**
  * Shares this thread's servers with worker threads. Call the returned function for each new worker: it opens the socket
  * that workers connect to, and returns the file that the worker must preload.
  */
-export function shareWithThreads(paths: Paths): () => string {
-  const open = gateOfParent() === undefined ? prepareGate(paths) : () => {};
+export function shareWithThreads(paths: SocketPathProvider): () => string {
+  const open = findParentThreadLink() === undefined ? prepareWorkerListener(paths) : () => {};
   return () => {
     open();
     return createRequire(import.meta.url).resolve('tidelock/register');
   };
 }
 
-function prepareGate(paths: Paths): () => void {
-  const path = socketPath(new RealWorld().randomName(8));
-  const parent: Parent = { path, threadId, vitest: process.env.VITEST };
-  setEnvironmentData(KEY, { ...parent });
+function prepareWorkerListener(paths: SocketPathProvider): () => void {
+  const path = createSocketPath(new RealWorld().randomName(8));
+  const parent: ParentThreadData = { path, threadId, vitest: process.env.VITEST };
+  setEnvironmentData(ENVIRONMENT_DATA_KEY, { ...parent });
   let isOpen = false;
   const open = (): void => {
     if (isOpen) return;
@@ -112,12 +112,12 @@ function withPreload(thread: typeof Worker): typeof Worker {
 /**
  * Handles a connection from a worker. Its first line says which server it wants, and the rest is piped to that server.
  */
-function handleWorkerConnection(client: Socket, paths: Paths): void {
+function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void {
   client.unref().once('data', (first) => {
     const end = first.indexOf(REQUEST_TERMINATOR);
     const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;
     client.pause().unshift(first.subarray(end + 1));
-    join(
+    pipeBothWays(
       client,
       connect(
         Reflect.apply(
@@ -131,7 +131,7 @@ function handleWorkerConnection(client: Socket, paths: Paths): void {
 }
 
 /** Pipes two sockets into each other. When either closes, the other is destroyed. */
-function join(one: Socket, other: Socket): void {
+function pipeBothWays(one: Socket, other: Socket): void {
   for (const [from, to] of [
     [one, other],
     [other, one],
@@ -143,17 +143,17 @@ function join(one: Socket, other: Socket): void {
 }
 
 /** A worker thread's access to the embedded servers of its parent thread. */
-export class ThreadGate {
-  readonly #path: string;
-  readonly #paths = new Map<string, string>();
+export class ParentThreadLink {
+  readonly #parentSocketPath: string;
+  readonly #proxyPathByRequest = new Map<string, string>();
 
   constructor(path: string) {
-    this.#path = path;
+    this.#parentSocketPath = path;
   }
 
   /** Returns ioredis options that connect to a server in the parent thread. */
-  connector(...request: SocketRequest): SocketlessOptions {
-    const open = (): Socket => this.#open(request);
+  createConnectorOptions(...request: SocketRequest): SocketlessOptions {
+    const open = (): Socket => this.#connectToParent(request);
     return {
       Connector: class {
         #socket: Socket | undefined;
@@ -178,28 +178,28 @@ export class ThreadGate {
    * Opens a local socket that forwards to a server in the parent thread, and returns its path. This is for clients that
    * can only connect to a path.
    */
-  path(...request: SocketRequest): string {
+  openProxySocket(...request: SocketRequest): string {
     const key = JSON.stringify(request);
-    const known = this.#paths.get(key);
+    const known = this.#proxyPathByRequest.get(key);
     if (known !== undefined) return known;
-    const path = socketPath(new RealWorld().randomName(8));
-    createServer((client) => join(client, this.#open(request)))
+    const path = createSocketPath(new RealWorld().randomName(8));
+    createServer((client) => pipeBothWays(client, this.#connectToParent(request)))
       .listen(path)
       .unref();
-    this.#paths.set(key, path);
+    this.#proxyPathByRequest.set(key, path);
     return path;
   }
 
-  #open(request: SocketRequest): Socket {
-    const socket = connect(this.#path);
+  #connectToParent(request: SocketRequest): Socket {
+    const socket = connect(this.#parentSocketPath);
     socket.write(JSON.stringify(request) + REQUEST_TERMINATOR);
     return socket;
   }
 }
 
 /** Returns the gate to the parent thread's servers, or undefined if this thread has its own servers. */
-export function gateOfParent(): ThreadGate | undefined {
-  const parent = getEnvironmentData(KEY) as unknown as Parent | undefined;
+export function findParentThreadLink(): ParentThreadLink | undefined {
+  const parent = getEnvironmentData(ENVIRONMENT_DATA_KEY) as unknown as ParentThreadData | undefined;
   if (parent === undefined || parent.threadId === threadId) return undefined;
-  return parent.vitest === process.env.VITEST ? new ThreadGate(parent.path) : undefined;
+  return parent.vitest === process.env.VITEST ? new ParentThreadLink(parent.path) : undefined;
 }

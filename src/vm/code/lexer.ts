@@ -4,10 +4,10 @@
  */
 import { untilNul } from '../../base/error-reply.ts';
 import { stringToNumber } from '../value/number.ts';
-import { ESCAPES, FOREIGN, RESERVED, TOKEN, tokenText } from './token.ts';
+import { ESCAPES, LUA_53_TOKEN_OFFSET, TOKEN, TOKEN_BY_KEYWORD, tokenText } from './token.ts';
 
-/** Thrown for a syntax error. `near` is the token to quote in the message. */
-export class SyntaxFault {
+/** Thrown for a syntax error. `nearText` is the token to quote in the message. */
+export class LuaSyntaxError {
   readonly message: string;
   readonly line: number;
   constructor(message: string, line: number, near?: string) {
@@ -32,7 +32,7 @@ const EOZ = -1;
 const TAB = 9;
 const SPACE = 32;
 const AMPERSAND = 38;
-const BAR = 124;
+const PIPE = 124;
 const [LF, CR, QUOTE, APOSTROPHE, MINUS, DOT, OPEN, CLOSE, EQUALS, BACKSLASH] = [
   10, 13, 34, 39, 45, 46, 91, 93, 61, 92,
 ] as const;
@@ -45,12 +45,12 @@ const isIdentifierCharacter = (c: number): boolean =>
  * Patterns for runs of characters. A regular expression skips a run much faster than a loop that V8 hasn't optimised
  * yet.
  */
-const BLANKS = /[ \t\v\f]*/y;
-const WORD = /\w*/y;
+const WHITESPACE_RUN = /[ \t\v\f]*/y;
+const IDENTIFIER_RUN = /\w*/y;
 const REST_OF_LINE = /[^\r\n]*/y;
-const IN_LONG_STRING = /[^\]\r\n]*/y;
-const IN_QUOTES = /[^"\\\r\n]*/y;
-const IN_APOSTROPHES = /[^'\\\r\n]*/y;
+const LONG_STRING_RUN = /[^\]\r\n]*/y;
+const DOUBLE_QUOTED_RUN = /[^"\\\r\n]*/y;
+const SINGLE_QUOTED_RUN = /[^'\\\r\n]*/y;
 
 export class Lexer {
   line = 1;
@@ -61,7 +61,7 @@ export class Lexer {
   start = 0;
   readonly #source: string;
   readonly #chargeFuel: ChargeFuel;
-  #at = 0;
+  #offset = 0;
   /** The offset up to which fuel has already been charged. */
   #chargedUpTo = 0;
   #current: number;
@@ -76,31 +76,32 @@ export class Lexer {
 
   /** Offset where the last token ends. */
   get end(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   /** Reads the next token and returns its type (see token.ts). */
   read(): number {
-    if (this.#at >= this.#chargedUpTo) this.#chargeBlocks();
+    if (this.#offset >= this.#chargedUpTo) this.#chargeBlocks();
     this.#buffer = '';
     for (;;) {
       const c = this.#current;
-      this.start = this.#at;
+      this.start = this.#offset;
       if (c === LF || c === CR) this.#newLine();
-      else if (c === SPACE || (c >= TAB && c < CR)) this.#skip(BLANKS);
+      else if (c === SPACE || (c >= TAB && c < CR)) this.#skip(WHITESPACE_RUN);
       else if (c === MINUS) {
         this.#next();
         if (this.#current !== MINUS) return MINUS;
-        this.#comment();
-      } else if (isIdentifierCharacter(c)) return isDigit(c) ? this.#numeral(this.#at) : this.#word();
-      else return this.#symbol(c);
+        this.#skipComment();
+      } else if (isIdentifierCharacter(c))
+        return isDigit(c) ? this.#readNumeral(this.#offset) : this.#readNameOrKeyword();
+      else return this.#readSymbol(c);
     }
   }
 
   /** Charges fuel for all blocks up to the current position. A long token may span several. */
   #chargeBlocks(): void {
     const { length } = this.#source;
-    while (this.#chargedUpTo <= this.#at && this.#chargedUpTo < length) {
+    while (this.#chargedUpTo <= this.#offset && this.#chargedUpTo < length) {
       const bytes = Math.min(CHARGE_BLOCK_BYTES, length - this.#chargedUpTo);
       this.#chargeFuel(bytes);
       this.#chargedUpTo += bytes;
@@ -108,33 +109,33 @@ export class Lexer {
   }
 
   /** The token's text for the "near" part of an error message. */
-  near(token: number): string {
+  nearText(token: number): string {
     const isQuoted = token === TOKEN.NAME || token === TOKEN.STRING || token === TOKEN.NUMBER;
     return isQuoted ? this.#buffer : tokenText(token);
   }
 
   #throwSyntaxError(message: string, token: number): never {
-    throw new SyntaxFault(message, this.line, this.near(token));
+    throw new LuaSyntaxError(message, this.line, this.nearText(token));
   }
 
   #next(): void {
-    this.#at++;
-    this.#current = this.#at < this.#source.length ? this.#source.charCodeAt(this.#at) : EOZ;
+    this.#offset++;
+    this.#current = this.#offset < this.#source.length ? this.#source.charCodeAt(this.#offset) : EOZ;
   }
 
   #skip(run: RegExp): void {
     const source = this.#source;
-    run.lastIndex = this.#at;
+    run.lastIndex = this.#offset;
     run.test(source);
     const at = run.lastIndex;
-    this.#at = at;
+    this.#offset = at;
     this.#current = at < source.length ? source.charCodeAt(at) : EOZ;
   }
 
   #saveRun(run: RegExp): void {
-    const start = this.#at;
+    const start = this.#offset;
     this.#skip(run);
-    this.#buffer += this.#source.slice(start, this.#at);
+    this.#buffer += this.#source.slice(start, this.#offset);
   }
 
   #saveNext(): void {
@@ -143,7 +144,7 @@ export class Lexer {
   }
 
   /** Consumes the current character if it is one of `characters`. */
-  #take(characters: string): boolean {
+  #consumeIf(characters: string): boolean {
     if (this.#current === EOZ || !characters.includes(String.fromCharCode(this.#current))) return false;
     this.#next();
     return true;
@@ -156,13 +157,13 @@ export class Lexer {
     this.line++;
   }
 
-  #comment(): void {
+  #skipComment(): void {
     this.#next();
     if (this.#current === OPEN) {
-      const level = this.#separator();
+      const level = this.#skipSeparator();
       this.#buffer = '';
       if (level >= 0) {
-        this.#longText(level, true);
+        this.#readLongString(level, true);
         this.#buffer = '';
         return;
       }
@@ -170,30 +171,30 @@ export class Lexer {
     this.#skip(REST_OF_LINE);
   }
 
-  #symbol(c: number): number {
+  #readSymbol(c: number): number {
     switch (c) {
       case EOZ:
         this.#chargeBlocks();
         return TOKEN.EOS;
       case OPEN:
-        return this.#openBracket();
+        return this.#readOpenBracket();
       case EQUALS:
-        return this.#either(EQUALS, TOKEN.EQ);
+        return this.#readOptionalEquals(EQUALS, TOKEN.EQ);
       case 60:
-        return this.#either(60, TOKEN.LE);
+        return this.#readOptionalEquals(60, TOKEN.LE);
       case 62:
-        return this.#either(62, TOKEN.GE);
+        return this.#readOptionalEquals(62, TOKEN.GE);
       case 126:
-        return this.#either(FOREIGN + 126, TOKEN.NE);
+        return this.#readOptionalEquals(LUA_53_TOKEN_OFFSET + 126, TOKEN.NE);
       case QUOTE:
       case APOSTROPHE:
-        return this.#string(c);
+        return this.#readString(c);
       case DOT:
-        return this.#dots();
+        return this.#readDots();
       case AMPERSAND:
-      case BAR:
+      case PIPE:
         this.#next();
-        return FOREIGN + c;
+        return LUA_53_TOKEN_OFFSET + c;
       default:
         this.#next();
         return c;
@@ -201,15 +202,15 @@ export class Lexer {
   }
 
   /** Returns the token `double` if a `=` follows, otherwise `single`. */
-  #either(single: number, double: number): number {
+  #readOptionalEquals(single: number, double: number): number {
     this.#next();
     if (this.#current !== EQUALS) return single;
     this.#next();
     return double;
   }
 
-  #dots(): number {
-    const start = this.#at;
+  #readDots(): number {
+    const start = this.#offset;
     this.#saveNext();
     if (this.#current === DOT || this.#current === 0) {
       this.#saveNext();
@@ -217,36 +218,36 @@ export class Lexer {
       this.#saveNext();
       return TOKEN.DOTS;
     }
-    return isDigit(this.#current) ? this.#numeral(start) : DOT;
+    return isDigit(this.#current) ? this.#readNumeral(start) : DOT;
   }
 
-  #word(): number {
-    const start = this.#at;
-    this.#skip(WORD);
-    const word = this.#source.slice(start, this.#at);
+  #readNameOrKeyword(): number {
+    const start = this.#offset;
+    this.#skip(IDENTIFIER_RUN);
+    const word = this.#source.slice(start, this.#offset);
     this.#buffer = word;
     this.text = word;
-    return RESERVED.get(word) ?? TOKEN.NAME;
+    return TOKEN_BY_KEYWORD.get(word) ?? TOKEN.NAME;
   }
 
   /** Reads the rest of a number that starts at offset `start`. */
-  #numeral(start: number): number {
+  #readNumeral(start: number): number {
     while (isDigit(this.#current) || this.#current === DOT) this.#next();
     // llex.c uses strchr, which also matches the terminating NUL. So a NUL byte is accepted as an exponent marker and
     // as a sign.
-    if (this.#take('eE\0')) this.#take('+-\0');
-    this.#skip(WORD);
-    this.#buffer = this.#source.slice(start, this.#at);
+    if (this.#consumeIf('eE\0')) this.#consumeIf('+-\0');
+    this.#skip(IDENTIFIER_RUN);
+    this.#buffer = this.#source.slice(start, this.#offset);
     const number = stringToNumber(untilNul(this.#buffer));
     if (number === undefined) return this.#throwSyntaxError('malformed number', TOKEN.NUMBER);
     this.number = number;
     return TOKEN.NUMBER;
   }
 
-  #openBracket(): number {
-    const level = this.#separator();
+  #readOpenBracket(): number {
+    const level = this.#skipSeparator();
     if (level >= 0) {
-      this.#longText(level, false);
+      this.#readLongString(level, false);
       this.text = this.#buffer.slice(2 + level, this.#buffer.length - 2 - level);
       return TOKEN.STRING;
     }
@@ -257,7 +258,7 @@ export class Lexer {
    * Reads `[==[` or `]==]` up to the second bracket (skip_sep in llex.c). Returns the number of `=`, or a negative
    * number if the second bracket is missing.
    */
-  #separator(): number {
+  #skipSeparator(): number {
     const bracket = this.#current;
     let count = 0;
     this.#saveNext();
@@ -268,7 +269,7 @@ export class Lexer {
     return this.#current === bracket ? count : -count - 1;
   }
 
-  #longText(level: number, isComment: boolean): void {
+  #readLongString(level: number, isComment: boolean): void {
     this.#saveNext();
     if (this.#current === LF || this.#current === CR) this.#newLine();
     for (;;) {
@@ -277,7 +278,7 @@ export class Lexer {
           this.#throwSyntaxError(isComment ? 'unfinished long comment' : 'unfinished long string', TOKEN.EOS);
           break;
         case CLOSE:
-          if (this.#separator() !== level) break;
+          if (this.#skipSeparator() !== level) break;
           this.#saveNext();
           return;
         case LF:
@@ -286,13 +287,13 @@ export class Lexer {
           this.#newLine();
           break;
         default:
-          if (isComment) this.#skip(IN_LONG_STRING);
-          else this.#saveRun(IN_LONG_STRING);
+          if (isComment) this.#skip(LONG_STRING_RUN);
+          else this.#saveRun(LONG_STRING_RUN);
       }
     }
   }
 
-  #string(delimiter: number): number {
+  #readString(delimiter: number): number {
     this.#saveNext();
     while (this.#current !== delimiter) {
       switch (this.#current) {
@@ -303,10 +304,10 @@ export class Lexer {
           return this.#throwSyntaxError('unfinished string', TOKEN.STRING);
         case BACKSLASH:
           this.#next();
-          this.#escape();
+          this.#readEscape();
           break;
         default:
-          this.#saveRun(delimiter === QUOTE ? IN_QUOTES : IN_APOSTROPHES);
+          this.#saveRun(delimiter === QUOTE ? DOUBLE_QUOTED_RUN : SINGLE_QUOTED_RUN);
       }
     }
     this.#saveNext();
@@ -314,7 +315,7 @@ export class Lexer {
     return TOKEN.STRING;
   }
 
-  #escape(): void {
+  #readEscape(): void {
     const c = this.#current;
     const simple = ESCAPES.get(c);
     if (simple !== undefined) {
@@ -323,11 +324,11 @@ export class Lexer {
     } else if (c === LF || c === CR) {
       this.#buffer += '\n';
       this.#newLine();
-    } else if (isDigit(c)) this.#decimalEscape();
+    } else if (isDigit(c)) this.#readDecimalEscape();
     else if (c !== EOZ) this.#saveNext();
   }
 
-  #decimalEscape(): void {
+  #readDecimalEscape(): void {
     let code = 0;
     for (let i = 0; i < 3 && isDigit(this.#current); i++) {
       code = 10 * code + this.#current - 48;

@@ -50,15 +50,15 @@ export const OP = {
 
 export type Constant = undefined | boolean | number | string;
 
-export interface LocalName {
+export interface LocalInfo {
   readonly name: string;
   /** The first instruction where the variable is in scope, and the first where it no longer is. */
   readonly start: number;
   readonly end: number;
 }
 
-export interface UpvalueName {
-  /** The name `ENVIRONMENT` stands for the globals table, which isn't a real upvalue in this VM. */
+export interface UpvalueInfo {
+  /** The name `ENVIRONMENT_NAME` stands for the globals table, which isn't a real upvalue in this VM. */
   readonly name: string;
   /** Whether `index` refers to a register of the enclosing function, rather than to one of its upvalues. */
   readonly inStack: boolean;
@@ -66,7 +66,7 @@ export interface UpvalueName {
 }
 
 /** The parser's replacement for `_ENV`. It isn't a valid identifier, so scripts can't refer to it. */
-export const ENVIRONMENT = '(environment)';
+export const ENVIRONMENT_NAME = '(environment)';
 
 /** The source of a chunk. */
 export interface Chunk {
@@ -80,8 +80,8 @@ export interface Proto {
   readonly lines: Int32Array;
   readonly constants: readonly Constant[];
   readonly children: readonly Proto[];
-  readonly locals: readonly LocalName[];
-  readonly upvalues: readonly UpvalueName[];
+  readonly locals: readonly LocalInfo[];
+  readonly upvalues: readonly UpvalueInfo[];
   /** Number of named parameters, not counting the implicit `arg`. */
   readonly params: number;
   readonly isVararg: boolean;

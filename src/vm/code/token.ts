@@ -3,9 +3,9 @@ const FIRST_RESERVED = 257;
 /**
  * Added to the token type of characters that are operators in Lua 5.3 but not in 5.1, so that the parser rejects them.
  */
-export const FOREIGN = 1000;
+export const LUA_53_TOKEN_OFFSET = 1000;
 
-const WORDS =
+const KEYWORDS =
   'and break do else elseif end false for function goto if in local nil not or repeat return then true until while'.split(
     ' ',
   );
@@ -68,7 +68,7 @@ export const SYMBOL = {
   BRACE_CLOSE: 125,
 } as const;
 
-const SYMBOLS = new Map<number, string>([
+const TEXT_BY_TOKEN = new Map<number, string>([
   [TOKEN.CONCAT, '..'],
   [TOKEN.DOTS, '...'],
   [TOKEN.EQ, '=='],
@@ -82,18 +82,25 @@ const SYMBOLS = new Map<number, string>([
 ]);
 
 /** Maps keywords to token types. */
-export const RESERVED = new Map(WORDS.map((word, i) => [word, FIRST_RESERVED + i]));
-RESERVED.delete('goto');
+export const TOKEN_BY_KEYWORD = new Map(KEYWORDS.map((word, i) => [word, FIRST_RESERVED + i]));
+TOKEN_BY_KEYWORD.delete('goto');
 
 /** A token type's text for error messages, without quotes. */
 export function tokenText(token: number): string {
-  if (token >= FOREIGN) return String.fromCharCode(token - FOREIGN);
-  if (token >= FIRST_RESERVED) return SYMBOLS.get(token) ?? (WORDS[token - FIRST_RESERVED] as string);
+  if (token >= LUA_53_TOKEN_OFFSET) return String.fromCharCode(token - LUA_53_TOKEN_OFFSET);
+  if (token >= FIRST_RESERVED)
+    return TEXT_BY_TOKEN.get(token) ?? (KEYWORDS[token - FIRST_RESERVED] as string);
   return token < 32 || token === 127 ? `char(${token})` : String.fromCharCode(token);
 }
 
 /** Tokens that end a block. */
-export const BLOCK_END = new Set<number>([TOKEN.ELSE, TOKEN.ELSEIF, TOKEN.END, TOKEN.EOS, TOKEN.UNTIL]);
+export const BLOCK_END_TOKENS = new Set<number>([
+  TOKEN.ELSE,
+  TOKEN.ELSEIF,
+  TOKEN.END,
+  TOKEN.EOS,
+  TOKEN.UNTIL,
+]);
 
 /** Maps the character code after a backslash to the character that the escape stands for. */
 export const ESCAPES = new Map(

@@ -29,7 +29,10 @@ const INDEXED_TEMPORARY: IndexedValue = { table: 'x', isTable: false };
 
 function indexedValueOf(writer: Writer, register: number): IndexedValue {
   const fact = writer.facts.get(register);
-  return { table: writer.local(register, 'x'), isTable: fact === 'table' || fact instanceof LuaTable };
+  return {
+    table: writer.registerAsVariable(register, 'x'),
+    isTable: fact === 'table' || fact instanceof LuaTable,
+  };
 }
 
 /**
@@ -38,7 +41,7 @@ function indexedValueOf(writer: Writer, register: number): IndexedValue {
  * needs for a `pcall` that fails. Functions that are compiled as generators don't get this shortcut.
  */
 function failIfNil(writer: Writer, { table, isTable }: IndexedValue, site: string): string {
-  if (isTable || writer.isLong || writer.shared.mode !== 'plain') return '';
+  if (isTable || writer.isTooLongToInline || writer.shared.mode !== 'plain') return '';
   return `if(${table}===undefined)return indexNil(${site});`;
 }
 
@@ -47,8 +50,10 @@ function readField(writer: Writer, holder: IndexedValue, key: string): string {
   const { table } = holder;
   const site = writer.site();
   writer.emit(failIfNil(writer, holder, site));
-  const slow = writer.helper(`getField(${table},${writer.fixed(key)},${hashString(key)},${site})`);
-  if (writer.isLong) return slow;
+  const slow = writer.wrapMetamethodCall(
+    `getField(${table},${writer.constantCode(key)},${hashString(key)},${site})`,
+  );
+  if (writer.isTooLongToInline) return slow;
   return `${guardOf(holder)}${slotCheck(writer, table, key, site)}&&(v=n[i+1])!==undefined?v:${slow}`;
 }
 
@@ -57,8 +62,8 @@ function readField(writer: Writer, holder: IndexedValue, key: string): string {
  * this instruction last found it. The condition leaves the node array in `n` and the slot's index in `i`.
  */
 function slotCheck(writer: Writer, table: string, key: string, site: string): string {
-  const name = writer.fixed(key);
-  return `((n=${table}.nodes)[i=${Writer.position(table, key)}]===${name}||n[i=${site}.place]===${name})`;
+  const name = writer.constantCode(key);
+  return `((n=${table}.nodes)[i=${Writer.mainPositionCode(table, key)}]===${name}||n[i=${site}.place]===${name})`;
 }
 
 /** The operand's value if it is a constant positive integer, which could index the array part. */
@@ -68,39 +73,40 @@ function constantArrayIndex(writer: Writer, operand: number): number | undefined
 }
 
 /** JS for `table[key]` where the key is not a constant string. */
-interface Element {
+interface ElementAccess {
   readonly key: string;
   /** A JS condition that checks whether the key is in the array part. It leaves the array in `n`. */
   readonly isInArray: string;
   /** The JS expression for the array element. */
-  readonly place: string;
+  readonly slotExpression: string;
 }
 
-function elementOf(writer: Writer, holder: IndexedValue, operand: number): Element {
+function elementOf(writer: Writer, holder: IndexedValue, operand: number): ElementAccess {
   const { table } = holder;
   const index = constantArrayIndex(writer, operand);
   const guard = guardOf(holder);
   if (index !== undefined) {
     const isInArray = `${guard}${index}<(n=${table}.array).length`;
-    return { key: `${index}`, isInArray, place: `n[${index}]` };
+    return { key: `${index}`, isInArray, slotExpression: `n[${index}]` };
   }
-  const key = (operand & CONSTANT_BIT) !== 0 ? writer.operand(operand) : writer.local(operand, 'y');
+  const key =
+    (operand & CONSTANT_BIT) !== 0 ? writer.operand(operand) : writer.registerAsVariable(operand, 'y');
   const isNumber = writer.isNumber(operand) ? '' : `typeof ${key}==='number'&&`;
   const isInArray = `${guard}${isNumber}(i=${key}|0)===${key}&&i>0&&i<(n=${table}.array).length`;
-  return { key, isInArray, place: 'n[i]' };
+  return { key, isInArray, slotExpression: 'n[i]' };
 }
 
 function readElement(writer: Writer, holder: IndexedValue, operand: number): string {
-  const { key, isInArray, place } = elementOf(writer, holder, operand);
+  const { key, isInArray, slotExpression } = elementOf(writer, holder, operand);
   const site = writer.site();
   writer.emit(failIfNil(writer, holder, site));
-  const slow = writer.helper(`getIndex(${holder.table},${key},${site})`);
-  if (writer.isLong) return slow;
-  return `${isInArray}&&(v=${place})!==undefined?v:${slow}`;
+  const slow = writer.wrapMetamethodCall(`getIndex(${holder.table},${key},${site})`);
+  if (writer.isTooLongToInline) return slow;
+  return `${isInArray}&&(v=${slotExpression})!==undefined?v:${slow}`;
 }
 
-function read(writer: Writer, holder: IndexedValue, operand: number): string {
-  const key = writer.stringOf(operand);
+function readIndexed(writer: Writer, holder: IndexedValue, operand: number): string {
+  const key = writer.constantStringOf(operand);
   return key === undefined ? readElement(writer, holder, operand) : readField(writer, holder, key);
 }
 
@@ -108,40 +114,47 @@ function read(writer: Writer, holder: IndexedValue, operand: number): string {
 export function writeGetTable(writer: Writer, instruction: number): void {
   const fixed = fixedField(writer, writer.facts, instruction);
   if (fixed !== undefined) {
-    writer.write(argA(instruction), writer.fixed(fixed));
+    writer.writeRegister(argA(instruction), writer.constantCode(fixed));
     return;
   }
-  writer.write(argA(instruction), read(writer, indexedValueOf(writer, argB(instruction)), argC(instruction)));
+  writer.writeRegister(
+    argA(instruction),
+    readIndexed(writer, indexedValueOf(writer, argB(instruction)), argC(instruction)),
+  );
 }
 
 function readGlobal(writer: Writer, name: string): string {
-  const place = writer.globals.placeOf(name);
+  const place = writer.globals.nodeIndexOf(name);
   if (place !== undefined) return `G.nodes[${place}]`;
   const fixed = writer.globals.valueOf(name);
-  if (fixed !== undefined) return writer.fixed(fixed);
+  if (fixed !== undefined) return writer.constantCode(fixed);
   const site = writer.site();
-  const slow = writer.helper(`getField(G,${writer.fixed(name)},${hashString(name)},${site})`);
-  return `(n=G.nodes)[i=${site}.place]===${writer.fixed(name)}&&(v=n[i+1])!==undefined?v:${slow}`;
+  const slow = writer.wrapMetamethodCall(
+    `getField(G,${writer.constantCode(name)},${hashString(name)},${site})`,
+  );
+  return `(n=G.nodes)[i=${site}.place]===${writer.constantCode(name)}&&(v=n[i+1])!==undefined?v:${slow}`;
 }
 
 /** GETTABUP: reads a global. In a function with more than 256 constants, the name may be in a register. */
 export function writeGetGlobal(writer: Writer, instruction: number): void {
   const global = globalName(writer.proto, instruction);
   if (global !== undefined) {
-    writer.write(argA(instruction), readGlobal(writer, global));
+    writer.writeRegister(argA(instruction), readGlobal(writer, global));
     return;
   }
   writer.emit('x=G;');
-  writer.write(argA(instruction), read(writer, INDEXED_TEMPORARY, argC(instruction)));
+  writer.writeRegister(argA(instruction), readIndexed(writer, INDEXED_TEMPORARY, argC(instruction)));
 }
 
 function storeField(writer: Writer, holder: IndexedValue, key: string, value: string): void {
   const { table } = holder;
   const site = writer.site();
   const fast = `${guardOf(holder)}${slotCheck(writer, table, key, site)}&&n[i+1]!==undefined&&!${table}.readonly`;
-  const slow = writer.helper(`setField(${table},${writer.fixed(key)},${hashString(key)},${value},${site})`);
+  const slow = writer.wrapMetamethodCall(
+    `setField(${table},${writer.constantCode(key)},${hashString(key)},${value},${site})`,
+  );
   writer.emit(
-    writer.isLong
+    writer.isTooLongToInline
       ? `${slow};`
       : `if(${fast})n[i+1]=${value};else{${failIfNil(writer, holder, site)}${slow};}`,
   );
@@ -149,15 +162,17 @@ function storeField(writer: Writer, holder: IndexedValue, key: string, value: st
 
 function storeElement(writer: Writer, holder: IndexedValue, operand: number, value: string): void {
   const { table } = holder;
-  const { key, isInArray, place } = elementOf(writer, holder, operand);
-  const isFree = `(${table}.metatable===undefined||${place}!==undefined)&&!${table}.readonly`;
+  const { key, isInArray, slotExpression } = elementOf(writer, holder, operand);
+  const isFree = `(${table}.metatable===undefined||${slotExpression}!==undefined)&&!${table}.readonly`;
   const site = writer.site();
-  const slow = `${failIfNil(writer, holder, site)}${writer.helper(`setIndex(${table},${key},${value},${site})`)};`;
-  writer.emit(writer.isLong ? slow : `if(${isInArray}&&${isFree})${place}=${value};else{${slow}}`);
+  const slow = `${failIfNil(writer, holder, site)}${writer.wrapMetamethodCall(`setIndex(${table},${key},${value},${site})`)};`;
+  writer.emit(
+    writer.isTooLongToInline ? slow : `if(${isInArray}&&${isFree})${slotExpression}=${value};else{${slow}}`,
+  );
 }
 
-function store(writer: Writer, holder: IndexedValue, instruction: number): void {
-  const key = writer.stringOf(argB(instruction));
+function storeIndexed(writer: Writer, holder: IndexedValue, instruction: number): void {
+  const key = writer.constantStringOf(argB(instruction));
   const value = writer.operand(argC(instruction));
   if (key === undefined) storeElement(writer, holder, argB(instruction), value);
   else storeField(writer, holder, key, value);
@@ -167,26 +182,26 @@ function store(writer: Writer, holder: IndexedValue, instruction: number): void 
 export function writeSetTable(writer: Writer, instruction: number): void {
   const field = writer.fields.get(writer.pc);
   if (field !== undefined) writeField(writer, instruction, field);
-  else store(writer, indexedValueOf(writer, argA(instruction)), instruction);
+  else storeIndexed(writer, indexedValueOf(writer, argA(instruction)), instruction);
 }
 
 /** SETTABUP: writes a global. */
 export function writeSetGlobal(writer: Writer, instruction: number): void {
   writer.emit('x=G;');
-  store(writer, INDEXED_TEMPORARY, instruction);
+  storeIndexed(writer, INDEXED_TEMPORARY, instruction);
 }
 
 /** SELF: loads a method, and the object as its first argument. */
 export function writeSelf(writer: Writer, instruction: number): void {
   const method = fixedMethod(writer, instruction);
   const isString = writer.isString(argB(instruction));
-  writer.emit(`x=${writer.read(argB(instruction))};`);
-  writer.write(argA(instruction) + 1, 'x');
+  writer.emit(`x=${writer.readRegister(argB(instruction))};`);
+  writer.writeRegister(argA(instruction) + 1, 'x');
   if (method !== undefined && isString) {
-    writer.write(argA(instruction), writer.fixed(method));
+    writer.writeRegister(argA(instruction), writer.constantCode(method));
     return;
   }
-  const found = read(writer, INDEXED_TEMPORARY, argC(instruction));
-  const ofString = method === undefined ? '' : `typeof x==='string'?${writer.fixed(method)}:`;
-  writer.write(argA(instruction), ofString + found);
+  const found = readIndexed(writer, INDEXED_TEMPORARY, argC(instruction));
+  const ofString = method === undefined ? '' : `typeof x==='string'?${writer.constantCode(method)}:`;
+  writer.writeRegister(argA(instruction), ofString + found);
 }

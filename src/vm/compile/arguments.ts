@@ -9,15 +9,15 @@ import type { Writer } from './writer.ts';
 /** The arguments of an instruction, as JS. */
 export interface Arguments {
   /** All arguments, with the varargs or the previous call's results spread at the end. */
-  readonly all: string;
+  readonly withSpread: string;
   /**
    * The arguments to use if the previous call returned a single value, so that `m` is not an array. Undefined if no
    * runtime check is needed.
    */
-  readonly bare: string | undefined;
+  readonly withSingleValue: string | undefined;
 }
 
-export function openStart(writer: Writer): number {
+export function multiValueStart(writer: Writer): number {
   return argA(writer.proto.code[writer.pc - 1] as number);
 }
 
@@ -27,28 +27,37 @@ export function isOpenVararg(writer: Writer): boolean {
 
 export function registersAsText(writer: Writer, from: number, to: number): string[] {
   const texts: string[] = [];
-  for (let register = from; register < to; register++) texts.push(writer.read(register));
+  for (let register = from; register < to; register++) texts.push(writer.readRegister(register));
   return texts;
 }
 
 export function argumentsOf(writer: Writer, start: number, packedCount: number): Arguments {
   if (packedCount > 0)
-    return { all: registersAsText(writer, start, start + packedCount - 1).join(','), bare: undefined };
-  const fixed = registersAsText(writer, start, openStart(writer));
-  if (isOpenVararg(writer)) return { all: [...fixed, '...va'].join(','), bare: undefined };
-  const bare = [...fixed, 'm'].join(',');
-  return writer.isOpenBare ? { all: bare, bare: undefined } : { all: [...fixed, '...m'].join(','), bare };
+    return {
+      withSpread: registersAsText(writer, start, start + packedCount - 1).join(','),
+      withSingleValue: undefined,
+    };
+  const fixed = registersAsText(writer, start, multiValueStart(writer));
+  if (isOpenVararg(writer)) return { withSpread: [...fixed, '...va'].join(','), withSingleValue: undefined };
+  const withSingleValue = [...fixed, 'm'].join(',');
+  return writer.isResultSingleValue
+    ? { withSpread: withSingleValue, withSingleValue: undefined }
+    : { withSpread: [...fixed, '...m'].join(','), withSingleValue };
 }
 
 /**
  * Returns the arguments as JS that is valid inside an array literal, whether the previous call's result `m` is an array
  * or a single value.
  */
-export function spreadable({ all, bare }: Arguments): string {
-  return bare === undefined ? all : all.replace(/\.\.\.m$/, '...(Array.isArray(m)?m:[m])');
+export function toSpreadableArguments({ withSpread, withSingleValue }: Arguments): string {
+  return withSingleValue === undefined
+    ? withSpread
+    : withSpread.replace(/\.\.\.m$/, '...(Array.isArray(m)?m:[m])');
 }
 
 /** The JS for calling a value that is known to be a function. */
-export function directCall(callee: string, { all, bare }: Arguments): string {
-  return bare === undefined ? `${callee}(${all})` : `(Array.isArray(m)?${callee}(${all}):${callee}(${bare}))`;
+export function directCall(callee: string, { withSpread, withSingleValue }: Arguments): string {
+  return withSingleValue === undefined
+    ? `${callee}(${withSpread})`
+    : `(Array.isArray(m)?${callee}(${withSpread}):${callee}(${withSingleValue}))`;
 }

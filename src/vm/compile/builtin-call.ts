@@ -10,7 +10,7 @@ import { numberGuard } from './operation.ts';
 import type { Writer } from './writer.ts';
 
 /** For each `LuaFunction.operation`, builds the equivalent JS expression from numeric operands. */
-const OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>([
+const INLINE_MATH_OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>([
   ['abs', (x) => `Math.abs(${x})`],
   ['ceil', (x) => `Math.ceil(${x})`],
   ['floor', (x) => `Math.floor(${x})`],
@@ -25,7 +25,7 @@ const OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>
  */
 export function builtinOf(writer: Writer, instruction: number): LuaFunction | undefined {
   const callee = writer.facts.get(argA(instruction));
-  if (typeof callee !== 'function' || callee.gives === undefined) return undefined;
+  if (typeof callee !== 'function' || callee.resultType === undefined) return undefined;
   return writer.shared.mode === 'plain' || callee.generator === null ? callee : undefined;
 }
 
@@ -36,36 +36,36 @@ export function writeBuiltinCall(
   into: string,
   builtin: LuaFunction,
 ): void {
-  const inPlace = operationOf(writer, instruction, builtin);
+  const inPlace = inlineMathOperation(writer, instruction, builtin);
   if (inPlace?.guard === '') {
     writer.emit(`${into}=${inPlace.text};`);
     return;
   }
   const site = writer.site();
   const call = directCall(
-    writer.fixed(specializeBuiltin(writer, instruction, builtin)),
+    writer.constantCode(specializeBuiltin(writer, instruction, builtin)),
     argumentsOf(writer, argA(instruction) + 1, argB(instruction)),
   );
   if (inPlace === undefined) writer.emit(`S.at=${site};${into}=${call};`);
   else writer.emit(`${into}=${inPlace.guard}?${inPlace.text}:(S.at=${site},${call});`);
 }
 
-/** Returns the builtin specialised for a constant first argument (`LuaFunction.knowing`), or the builtin itself. */
+/** Returns the builtin specialised for a constant first argument (`LuaFunction.specialize`), or the builtin itself. */
 function specializeBuiltin(writer: Writer, instruction: number, builtin: LuaFunction): LuaFunction {
-  if (builtin.knowing === undefined || argB(instruction) === 1) return builtin;
+  if (builtin.specialize === undefined || argB(instruction) === 1) return builtin;
   const text = constantStringBefore(writer.proto, writer.pc, writer.blockStart, argA(instruction) + 1);
-  return (text === undefined ? undefined : builtin.knowing(text)) ?? builtin;
+  return (text === undefined ? undefined : builtin.specialize(text)) ?? builtin;
 }
 
 /** The inline JS for a math builtin, and the guard that checks that its arguments are numbers. */
-function operationOf(
+function inlineMathOperation(
   writer: Writer,
   instruction: number,
   { operation }: LuaFunction,
 ): { readonly guard: string; readonly text: string } | undefined {
-  const operate = OPERATIONS.get(operation);
+  const operate = INLINE_MATH_OPERATIONS.get(operation);
   if (operate === undefined || argB(instruction) !== operate.length + 1) return undefined;
   const registers = Array.from({ length: operate.length }, (_, i) => argA(instruction) + 1 + i);
-  const numbers = registers.map((register) => writer.read(register));
+  const numbers = registers.map((register) => writer.readRegister(register));
   return { guard: numberGuard(writer, registers, numbers), text: operate(...numbers) };
 }

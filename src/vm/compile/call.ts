@@ -6,24 +6,24 @@
  */
 
 import { argA, argB, argC } from '../code/proto.ts';
-import { MAX_DEPTH } from '../runtime/state.ts';
-import { PART_SIZE } from '../value/array-tail.ts';
-import { VALUE } from '../value/lua-table.ts';
-import { STRIDE } from '../value/slots.ts';
+import { MAX_C_CALL_DEPTH } from '../runtime/state.ts';
+import { SEGMENT_SIZE } from '../value/array-tail.ts';
+import { VALUE_OFFSET } from '../value/lua-table.ts';
+import { NODE_STRIDE } from '../value/slots.ts';
 import {
   argumentsOf,
   directCall,
   isOpenVararg,
-  openStart,
+  multiValueStart,
   registersAsText,
-  spreadable,
+  toSpreadableArguments,
 } from './arguments.ts';
 import { builtinOf, writeBuiltinCall } from './builtin-call.ts';
 import type { Writer } from './writer.ts';
 
 /** Emits `into = f(…)`. In generator form, emits the code that starts and drives the callee's generator. */
 function writeInvocation(writer: Writer, instruction: number, into: string): void {
-  const callee = writer.local(argA(instruction), 'x');
+  const callee = writer.registerAsVariable(argA(instruction), 'x');
   const site = writer.site();
   const args = argumentsOf(writer, argA(instruction) + 1, argB(instruction));
   writer.emit(`S.at=${site};`);
@@ -31,16 +31,18 @@ function writeInvocation(writer: Writer, instruction: number, into: string): voi
     // Inline `coroutine.yield`, with the same check as `Threads.mayYield`. Creating a generator for the call would make
     // yielding twice as slow.
     writer.emit(`if(${callee}===YIELD&&S.current!==undefined&&S.current.depth===S.depth)`);
-    writer.emit(`${into}=yield [${spreadable(args)}];`);
-    writer.emit(`else{${into}=start(${callee},[${spreadable(args)}],${site});${drive(into)}}`);
+    writer.emit(`${into}=yield [${toSpreadableArguments(args)}];`);
+    writer.emit(
+      `else{${into}=start(${callee},[${toSpreadableArguments(args)}],${site});${driveGeneratorCode(into)}}`,
+    );
     return;
   }
-  const slow = `callValue(${callee},[${spreadable(args)}],${site})`;
+  const slow = `callValue(${callee},[${toSpreadableArguments(args)}],${site})`;
   writer.emit(`${into}=typeof ${callee}==='function'?${directCall(callee, args)}:${slow};`);
 }
 
 /** The JS that drives a callee's generator to completion, forwarding its yields. */
-function drive(name: string): string {
+function driveGeneratorCode(name: string): string {
   const loop = `for(let g=${name},k=g.next();;k=g.next(yield k.value))if(k.done){${name}=k.value;break}`;
   const guarded = `if(++S.nesting>MAX_NESTING)${name}=yield new Handover(${name});else{${loop}}S.nesting--;`;
   return `for(;;)if(${name} instanceof Gen){${guarded}}else if(${name} instanceof TailCall)${name}=restart(${name});else break;`;
@@ -52,41 +54,46 @@ const PROPAGATE_ERROR = (name: string): string => `if(${name}.error!==undefined)
 /** CALL: calls a function and stores its results. */
 export function writeCall(writer: Writer, instruction: number): void {
   const wanted = argC(instruction) - 1;
-  if (wanted === 1 && isSelection(writer, instruction)) writeSelection(writer, instruction);
-  else writeCallFor(writer, instruction, wanted);
+  if (wanted === 1 && isSelectCall(writer, instruction)) writeSelectCall(writer, instruction);
+  else writeCallWithResultCount(writer, instruction, wanted);
 }
 
 /** Whether a call has the form `(select(i, ...))`: two arguments, the second is `...`, and one result is used. */
-function isSelection(writer: Writer, instruction: number): boolean {
-  return argB(instruction) === 0 && isOpenVararg(writer) && openStart(writer) === argA(instruction) + 2;
+function isSelectCall(writer: Writer, instruction: number): boolean {
+  return argB(instruction) === 0 && isOpenVararg(writer) && multiValueStart(writer) === argA(instruction) + 2;
 }
 
 /**
  * Emits a fast path for `select(i, ...)` and `select('#', ...)`. If the callee really is `select` at run time, the code
  * reads one vararg or their count directly, without building a result list.
  */
-function writeSelection(writer: Writer, instruction: number): void {
+function writeSelectCall(writer: Writer, instruction: number): void {
   const a = argA(instruction);
-  const which = writer.local(a + 1, 'y');
-  writer.emit(`if(${writer.read(a)}===SELECT&&((i=${which}|0)===${which}?i>0:${which}==='#')){`);
-  writer.write(a, `${which}==='#'?va.length:va[i-1]`);
+  const which = writer.registerAsVariable(a + 1, 'y');
+  writer.emit(`if(${writer.readRegister(a)}===SELECT&&((i=${which}|0)===${which}?i>0:${which}==='#')){`);
+  writer.writeRegister(a, `${which}==='#'?va.length:va[i-1]`);
   writer.emit('}else{');
-  writeCallFor(writer, instruction, 1);
+  writeCallWithResultCount(writer, instruction, 1);
   writer.emit('}');
 }
 
-function writeCallFor(writer: Writer, instruction: number, wanted: number): void {
+function writeCallWithResultCount(writer: Writer, instruction: number, wanted: number): void {
   const a = argA(instruction);
   const isOpen = wanted < 0;
   const builtin = wanted > 1 ? undefined : builtinOf(writer, instruction);
   if (builtin !== undefined) {
-    writeBuiltinCall(writer, instruction, isOpen ? 'm' : wanted === 0 ? 'x' : writer.read(a), builtin);
-    writer.isOpenBare = isOpen;
+    writeBuiltinCall(
+      writer,
+      instruction,
+      isOpen ? 'm' : wanted === 0 ? 'x' : writer.readRegister(a),
+      builtin,
+    );
+    writer.isResultSingleValue = isOpen;
     return;
   }
   writeInvocation(writer, instruction, isOpen ? 'm' : 'x');
   if (isOpen) {
-    writer.isOpenBare = false;
+    writer.isResultSingleValue = false;
     if (writer.shared.mode === 'plain')
       writer.emit(`if(Array.isArray(m)){${PROPAGATE_ERROR('m')}m=finish(m);}`);
     return;
@@ -97,7 +104,7 @@ function writeCallFor(writer: Writer, instruction: number, wanted: number): void
   } else if (wanted === 1) {
     if (writer.shared.mode === 'plain')
       writer.emit(`if(Array.isArray(x)){${PROPAGATE_ERROR('x')}x=firstOf(x);}`);
-    writer.write(a, writer.shared.mode === 'plain' ? 'x' : 'Array.isArray(x)?x[0]:x');
+    writer.writeRegister(a, writer.shared.mode === 'plain' ? 'x' : 'Array.isArray(x)?x[0]:x');
   } else writeMultipleResults(writer, a, wanted);
 }
 
@@ -105,15 +112,15 @@ function writeMultipleResults(writer: Writer, start: number, wanted: number): vo
   writer.emit('if(Array.isArray(x)){');
   if (writer.shared.mode === 'plain')
     writer.emit(`${PROPAGATE_ERROR('x')}x=finish(x);}if(Array.isArray(x)){`);
-  for (let i = 0; i < wanted; i++) writer.write(start + i, `x[${i}]`);
+  for (let i = 0; i < wanted; i++) writer.writeRegister(start + i, `x[${i}]`);
   writer.emit('}else{');
-  for (let i = 0; i < wanted; i++) writer.write(start + i, i === 0 ? 'x' : 'undefined');
+  for (let i = 0; i < wanted; i++) writer.writeRegister(start + i, i === 0 ? 'x' : 'undefined');
   writer.emit('}');
 }
 
 /**
  * TAILCALL: returns a `TailCall` for the caller to execute (a trampoline), so that tail calls can't overflow the stack.
- * Code that isn't compiled as a generator does this only once every `TAIL_CALLS` tail calls, and makes an ordinary call
+ * Code that isn't compiled as a generator does this only once every `TAIL_CALLS_PER_TRAMPOLINE` tail calls, and makes an ordinary call
  * the rest of the time. As in C Lua, builtins are always called directly.
  */
 export function writeTailCall(writer: Writer, instruction: number): void {
@@ -124,8 +131,8 @@ export function writeTailCall(writer: Writer, instruction: number): void {
     return;
   }
   const site = writer.site();
-  const callee = writer.local(argA(instruction), 'x');
-  const args = spreadable(argumentsOf(writer, argA(instruction) + 1, argB(instruction)));
+  const callee = writer.registerAsVariable(argA(instruction), 'x');
+  const args = toSpreadableArguments(argumentsOf(writer, argA(instruction) + 1, argB(instruction)));
   const isDue = writer.shared.mode === 'plain' ? '--S.tail<0&&' : '';
   writer.emit(`if(${isDue}${callee}?.isBuiltin!==true)return postpone(${callee},[${args}],${site});`);
   writeInvocation(writer, instruction, 'x');
@@ -134,17 +141,17 @@ export function writeTailCall(writer: Writer, instruction: number): void {
 
 /** RETURN: returns a single value as itself, and any other number of values as an array. */
 export function writeReturn(writer: Writer, instruction: number): void {
-  writer.emit(`return ${returnedText(writer, argA(instruction), argB(instruction))};`);
+  writer.emit(`return ${returnExpression(writer, argA(instruction), argB(instruction))};`);
 }
 
-function returnedText(writer: Writer, a: number, packedCount: number): string {
+function returnExpression(writer: Writer, a: number, packedCount: number): string {
   if (packedCount === 1) return 'NONE';
-  if (packedCount === 2) return writer.read(a);
+  if (packedCount === 2) return writer.readRegister(a);
   if (packedCount > 2) return `[${registersAsText(writer, a, a + packedCount - 1)}]`;
   const open = isOpenVararg(writer) ? 'va' : 'm';
-  const fixed = registersAsText(writer, a, openStart(writer));
+  const fixed = registersAsText(writer, a, multiValueStart(writer));
   if (fixed.length === 0) return open;
-  const spread = open === 'va' ? '...va' : writer.isOpenBare ? 'm' : '...(Array.isArray(m)?m:[m])';
+  const spread = open === 'va' ? '...va' : writer.isResultSingleValue ? 'm' : '...(Array.isArray(m)?m:[m])';
   return `[${fixed},${spread}]`;
 }
 
@@ -154,7 +161,7 @@ function returnedText(writer: Writer, a: number, packedCount: number): string {
  */
 export function writeVararg(writer: Writer, instruction: number): void {
   const count = argB(instruction) - 1;
-  for (let i = 0; i < count; i++) writer.write(argA(instruction) + i, `va[${i}]`);
+  for (let i = 0; i < count; i++) writer.writeRegister(argA(instruction) + i, `va[${i}]`);
 }
 
 /** SETLIST: stores up to 50 array items of a table constructor. */
@@ -162,9 +169,10 @@ export function writeSetList(writer: Writer, instruction: number, batch: number)
   const a = argA(instruction);
   const first = (batch - 1) * 50 + 1;
   const args = argumentsOf(writer, a + 1, argB(instruction) === 0 ? 0 : argB(instruction) + 1);
-  if (args.all !== '...va') writer.emit(`setList(${writer.read(a)},${first},[${spreadable(args)}]);`);
-  else if (first > 1) writer.emit(`setList(${writer.read(a)},${first},va);`);
-  else writer.emit(`setVarargs(${writer.read(a)},va);`);
+  if (args.withSpread !== '...va')
+    writer.emit(`setList(${writer.readRegister(a)},${first},[${toSpreadableArguments(args)}]);`);
+  else if (first > 1) writer.emit(`setList(${writer.readRegister(a)},${first},va);`);
+  else writer.emit(`setVarargs(${writer.readRegister(a)},va);`);
 }
 
 /**
@@ -176,16 +184,20 @@ export function writeSetList(writer: Writer, instruction: number, batch: number)
 export function writeIteratorCall(writer: Writer, instruction: number): void {
   const a = argA(instruction);
   const count = argC(instruction);
-  const [iterator, state, control] = [writer.read(a), writer.read(a + 1), writer.read(a + 2)];
-  const [key, value] = [writer.read(a + 3), writer.read(a + 4)];
+  const [iterator, state, control] = [
+    writer.readRegister(a),
+    writer.readRegister(a + 1),
+    writer.readRegister(a + 2),
+  ];
+  const [key, value] = [writer.readRegister(a + 3), writer.readRegister(a + 4)];
   const site = writer.site();
   const pad = (from: number): string => {
     let text = '';
-    for (let i = from; i < count; i++) text += `${writer.read(a + 3 + i)}=undefined;`;
+    for (let i = from; i < count; i++) text += `${writer.readRegister(a + 3 + i)}=undefined;`;
     return text;
   };
   const cursor = `c${a}`;
-  const mayCall = `S.depth<${MAX_DEPTH - 1}`;
+  const mayCall = `S.depth<${MAX_C_CALL_DEPTH - 1}`;
   writer.emit(
     `if(${iterator}===NEXT&&${state} instanceof T&&${mayCall}){${cursor}=advance(${state},${control},${cursor},${site});`,
   );
@@ -193,8 +205,8 @@ export function writeIteratorCall(writer: Writer, instruction: number): void {
     `{${key}=${keyText};${count > 1 ? `${value}=${valueText};` : ''}}`;
   // Fast path that reads a hash node's key and value together. It excludes tables with a very long array part, because
   // their cursors map to nodes differently.
-  const isNode = `${cursor}>=(i=${state}.array.length)&&i<=${PART_SIZE}`;
-  const ofNode = pair(`(n=${state}.nodes)[i=(${cursor}-i)*${STRIDE}]`, `n[i+${VALUE}]`);
+  const isNode = `${cursor}>=(i=${state}.array.length)&&i<=${SEGMENT_SIZE}`;
+  const ofNode = pair(`(n=${state}.nodes)[i=(${cursor}-i)*${NODE_STRIDE}]`, `n[i+${VALUE_OFFSET}]`);
   const ofOther = pair(`${state}.keyAt(${cursor})`, `${state}.valueAt(${cursor})`);
   writer.emit(`if(${cursor}<0){${pad(0)}}else{if(${isNode})${ofNode}else${ofOther}`);
   writer.emit(
@@ -203,7 +215,7 @@ export function writeIteratorCall(writer: Writer, instruction: number): void {
   writer.emit(`i=${control}+1;v=i<(n=${state}.array).length&&i>0?n[i]:${state}.getNumber(i);`);
   writer.emit(`if(v===undefined){${pad(0)}}else{${key}=i;${count > 1 ? `${value}=v;` : ''}${pad(2)}}}else{`);
   writer.emit(`S.at=${site};x=callIterator(${iterator},${state},${control},${site});`);
-  if (writer.shared.mode === 'generator') writer.emit(drive('x'));
+  if (writer.shared.mode === 'generator') writer.emit(driveGeneratorCode('x'));
   if (count === 1) writer.emit(`${key}=Array.isArray(x)?x[0]:x;`);
   else writeResults(writer, a + 3, count);
   writer.emit('}');
@@ -211,8 +223,8 @@ export function writeIteratorCall(writer: Writer, instruction: number): void {
 
 function writeResults(writer: Writer, start: number, count: number): void {
   writer.emit('if(Array.isArray(x)){');
-  for (let i = 0; i < count; i++) writer.write(start + i, `x[${i}]`);
+  for (let i = 0; i < count; i++) writer.writeRegister(start + i, `x[${i}]`);
   writer.emit('}else{');
-  for (let i = 0; i < count; i++) writer.write(start + i, i === 0 ? 'x' : 'undefined');
+  for (let i = 0; i < count; i++) writer.writeRegister(start + i, i === 0 ? 'x' : 'undefined');
   writer.emit('}');
 }

@@ -6,7 +6,7 @@
  * generator form is compiled separately, on first use.
  */
 
-import { evaluateHere, IS_MAIN_REALM } from '../../base/evaluate.ts';
+import { evaluateInThisRealm, IS_MAIN_REALM } from '../../base/evaluate.ts';
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 import { vm } from '../../base/platform/node.ts';
 import type { Proto } from '../code/proto.ts';
@@ -14,8 +14,8 @@ import type { CodeEnvironment, Mode } from '../runtime/code-environment.ts';
 import type { Box, Site, Unit } from '../runtime/state.ts';
 import type { LuaFunction, LuaGenerator, LuaResult, LuaValue } from '../value/value.ts';
 import { writeFunction, writeOsrEntry } from './function.ts';
-import { Names } from './names.ts';
-import type { Shared } from './writer.ts';
+import { GeneratedNames } from './names.ts';
+import type { SharedState } from './writer.ts';
 
 export type Factory<F> = (...upvalues: Box[]) => F;
 /** For each function of a chunk, a factory that creates a closure from its upvalues. */
@@ -28,16 +28,16 @@ type GeneratorForm = (...args: LuaValue[]) => LuaGenerator;
 type OsrEntry = (registers: readonly (LuaValue | Box)[], extra: readonly LuaValue[]) => LuaResult;
 
 /** Upper bound on the memory needed to generate code for one instruction. Up to 300 bytes were measured. */
-const INSTRUCTION_BYTES = 400;
+const HEAP_BYTES_PER_INSTRUCTION = 400;
 /**
  * Upper bound on the memory that V8 needs per character of code. Four bytes were measured, with very small functions.
  */
-const CODE_BYTES = 6;
+const HEAP_BYTES_PER_CHARACTER = 6;
 
 /** State shared by all functions of a chunk. */
 interface Compilation {
   readonly factories: Factories;
-  readonly names: Names;
+  readonly names: GeneratedNames;
 }
 
 class CompiledUnit implements Unit {
@@ -66,7 +66,7 @@ class CompiledUnit implements Unit {
   }
 
   /** Compiles the plain form of this function with its entry point at instruction `start`. */
-  makeRest(start: number, upvalues: readonly Box[]): OsrEntry {
+  makeOsrEntry(start: number, upvalues: readonly Box[]): OsrEntry {
     const factory = this.#compileAlone('plain', (shared) => writeOsrEntry(this.proto, shared, start));
     return (factory as Factory<OsrEntry>)(...upvalues);
   }
@@ -75,12 +75,12 @@ class CompiledUnit implements Unit {
    * Compiles only this function, from the JS source that `write` generates. Its nested functions aren't compiled again;
    * their existing factories are reused.
    */
-  #compileAlone(mode: Mode, write: (shared: Shared) => string): unknown {
+  #compileAlone(mode: Mode, write: (shared: SharedState) => string): unknown {
     const { proto } = this;
-    checkHeapRoom(proto.code.length * INSTRUCTION_BYTES);
-    const names = new Names();
+    checkHeapRoom(proto.code.length * HEAP_BYTES_PER_INSTRUCTION);
+    const names = new GeneratedNames();
     this.sites.push(names.sites);
-    const shared = share(
+    const shared = createSharedState(
       mode,
       { names, environment: this.#environment },
       (child) => `f${proto.children.indexOf(child)}`,
@@ -95,7 +95,7 @@ class CompiledUnit implements Unit {
 
 interface GeneratedCode {
   readonly mode: Mode;
-  readonly names: Names;
+  readonly names: GeneratedNames;
   /** Passed to the generated code as its `extra` parameter. */
   readonly extra: readonly unknown[];
   /** The JS source. It must have a line break before each call site, and no others. */
@@ -105,7 +105,7 @@ interface GeneratedCode {
 function evaluate(environment: CodeEnvironment, { mode, names, extra, body }: GeneratedCode): unknown {
   const bindings = environment.bindings(mode);
   const head = `"use strict";const {${Object.keys(bindings).join(',')}}=bindings;`;
-  checkHeapRoom(body.length * CODE_BYTES);
+  checkHeapRoom(body.length * HEAP_BYTES_PER_CHARACTER);
   const filename = environment.chunks.register(names.sites);
   // Avoid `new Function`: V8 caches its result by source, and compares a long source with all others of the same
   // length.
@@ -113,7 +113,7 @@ function evaluate(environment: CodeEnvironment, { mode, names, extra, body }: Ge
   const code = `${head}${body}`;
   const make = IS_MAIN_REALM
     ? vm.compileFunction(code, parameters, { filename })
-    : (evaluateHere(`(function(${parameters}){${code}\n})`, filename) as typeof Function.prototype);
+    : (evaluateInThisRealm(`(function(${parameters}){${code}\n})`, filename) as typeof Function.prototype);
   return make(bindings, extra, ...names.arguments());
 }
 
@@ -138,8 +138,8 @@ export class CompiledChunk {
   }
 
   /** Compiles a function for entry at instruction `start`, which is the start of a loop iteration. */
-  goOn(proto: Proto, start: number, upvalues: readonly Box[]): OsrEntry {
-    return (this.#units.get(proto) as CompiledUnit).makeRest(start, upvalues);
+  makeOsrEntry(proto: Proto, start: number, upvalues: readonly Box[]): OsrEntry {
+    return (this.#units.get(proto) as CompiledUnit).makeOsrEntry(start, upvalues);
   }
 }
 
@@ -147,10 +147,10 @@ export class CompiledChunk {
  * Lists a function and its nested functions, except those compiled separately, whose factories are added to
  * `factories`.
  */
-function collect(proto: Proto, factories: Factories, apart: FindSeparateFactory): Proto[] {
+function collectProtos(proto: Proto, factories: Factories, apart: FindSeparateFactory): Proto[] {
   const factory = apart(proto);
   if (factory === undefined)
-    return [proto, ...proto.children.flatMap((child) => collect(child, factories, apart))];
+    return [proto, ...proto.children.flatMap((child) => collectProtos(child, factories, apart))];
   factories.set(proto, factory);
   return [];
 }
@@ -167,14 +167,14 @@ export function compileChunk(
   apart: FindSeparateFactory = () => undefined,
 ): CompiledChunk {
   const factories: Factories = new Map();
-  const protos = collect(main, factories, apart);
-  checkHeapRoom(protos.reduce((sum, { code }) => sum + code.length, 0) * INSTRUCTION_BYTES);
-  const names = new Names();
+  const protos = collectProtos(main, factories, apart);
+  checkHeapRoom(protos.reduce((sum, { code }) => sum + code.length, 0) * HEAP_BYTES_PER_INSTRUCTION);
+  const names = new GeneratedNames();
   const units = new Map(
     protos.map((proto) => [proto, new CompiledUnit(proto, environment, { factories, names })]),
   );
   const indices = new Map([...protos, ...factories.keys()].map((proto, i) => [proto, i]));
-  const shared = share('plain', { names, environment }, (child) => `f${indices.get(child)}`);
+  const shared = createSharedState('plain', { names, environment }, (child) => `f${indices.get(child)}`);
   const extra = [...units.values(), ...factories.values()];
   let body = `const ${extra.map((_, i) => `${i < protos.length ? 'x' : 'f'}${i}=extra[${i}]`)};`;
   protos.forEach((proto, i) => {
@@ -188,11 +188,11 @@ export function compileChunk(
   return new CompiledChunk(units, factories);
 }
 
-function share(
+function createSharedState(
   mode: Mode,
-  { names, environment }: { readonly names: Names; readonly environment: CodeEnvironment },
+  { names, environment }: { readonly names: GeneratedNames; readonly environment: CodeEnvironment },
   factory: (child: Proto) => string,
-): Shared {
+): SharedState {
   return {
     mode,
     globals: environment.globals,

@@ -5,7 +5,7 @@
 
 import { argA, argB, argC, OP, opOf, unpackSize } from '../code/proto.ts';
 import { layoutOf } from '../value/constructor-layout.ts';
-import type { Field, Writer } from './writer.ts';
+import type { ConstructorField, Writer } from './writer.ts';
 
 /**
  * The largest field count that a NEWTABLE instruction stores exactly. Larger counts are rounded, so we can't tell how
@@ -17,14 +17,14 @@ const MAX_FIELDS = 15;
  * Maps the pc of each of a constructor's `count` SETTABLE instructions to its field name. Undefined unless all names
  * are constant and distinct.
  */
-function storesOf(writer: Writer, table: number, count: number): Map<number, string> | undefined {
+function findFieldStores(writer: Writer, table: number, count: number): Map<number, string> | undefined {
   const stores = new Map<number, string>();
   const names = new Set<string>();
   const { code } = writer.proto;
   for (let pc = writer.pc + 1; pc < code.length && stores.size < count; pc++) {
     const instruction = code[pc] as number;
     if (opOf(instruction) !== OP.SETTABLE || argA(instruction) !== table) continue;
-    const name = writer.stringOf(argB(instruction));
+    const name = writer.constantStringOf(argB(instruction));
     if (name === undefined || names.has(name)) return undefined;
     names.add(name);
     stores.set(pc, name);
@@ -36,35 +36,36 @@ function storesOf(writer: Writer, table: number, count: number): Map<number, str
 export function writeNewTable(writer: Writer, instruction: number): void {
   const count = unpackSize(argC(instruction));
   const arraySize = unpackSize(argB(instruction));
-  const stores = count > 0 && count <= MAX_FIELDS ? storesOf(writer, argA(instruction), count) : undefined;
+  const stores =
+    count > 0 && count <= MAX_FIELDS ? findFieldStores(writer, argA(instruction), count) : undefined;
   if (stores === undefined) {
-    writer.write(argA(instruction), `new T(${arraySize},${count})`);
+    writer.writeRegister(argA(instruction), `new T(${arraySize},${count})`);
     return;
   }
   const names = [...stores.values()];
-  const { nodes, lastFree, places, isApart } = layoutOf(names);
+  const { nodes, lastFree, valueIndexes, isCollisionFree } = layoutOf(names);
   [...stores.keys()].forEach((pc, index) => {
-    writer.fields.set(pc, { names, index, place: places[index] as number, isApart });
+    writer.fields.set(pc, { names, index, valueIndex: valueIndexes[index] as number, isCollisionFree });
   });
-  const texts = nodes.map((slot) => (typeof slot === 'string' ? writer.fixed(slot) : String(slot)));
-  writer.write(argA(instruction), `new T(${arraySize},0).withNodes([${texts}],${lastFree})`);
+  const texts = nodes.map((slot) => (typeof slot === 'string' ? writer.constantCode(slot) : String(slot)));
+  writer.writeRegister(argA(instruction), `new T(${arraySize},0).withNodes([${texts}],${lastFree})`);
 }
 
 /** Emits a SETTABLE that initialises a field of a table with a precomputed layout. */
 export function writeField(
   writer: Writer,
   instruction: number,
-  { names, index, place, isApart }: Field,
+  { names, index, valueIndex, isCollisionFree }: ConstructorField,
 ): void {
-  const table = writer.local(argA(instruction), 'x');
+  const table = writer.registerAsVariable(argA(instruction), 'x');
   const value = writer.operand(argC(instruction));
-  if (isApart) {
-    writer.emit(`${table}.nodes[${place}]=${value};`);
+  if (isCollisionFree) {
+    writer.emit(`${table}.nodes[${valueIndex}]=${value};`);
     return;
   }
-  const name = writer.fixed(names[index]);
-  const slow = `setLaidOut(${table},[${names.map((each) => writer.fixed(each))}],${index},${place},${value})`;
+  const name = writer.constantCode(names[index]);
+  const slow = `setLaidOut(${table},[${names.map((each) => writer.constantCode(each))}],${index},${valueIndex},${value})`;
   writer.emit(
-    `if((n=${table}.nodes)[${place - 1}]===${name}&&${value}!==undefined)n[${place}]=${value};else ${slow};`,
+    `if((n=${table}.nodes)[${valueIndex - 1}]===${name}&&${value}!==undefined)n[${valueIndex}]=${value};else ${slow};`,
   );
 }

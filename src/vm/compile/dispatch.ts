@@ -19,7 +19,7 @@ export function writeDispatch(writer: Writer, blocks: readonly Block[], hooks: S
   writer.emit('let w=0;for(;;)switch(w){');
   for (const block of blocks) {
     writer.emit(`case ${block.index}:`);
-    hooks.body(block);
+    hooks.writeBody(block);
     writeTerminator(writer, blocks, block, hooks);
   }
   writer.emit('}');
@@ -31,22 +31,22 @@ function writeTerminator(
   block: Block,
   hooks: StructureHooks,
 ): void {
-  const { ending } = block;
+  const { terminator } = block;
   const jumpTo = (index: number, jump: number | undefined): void =>
     writeJump(writer, { from: block, to: blocks[index] as Block, jump });
-  if (ending.kind === 'return') return;
-  if (ending.kind === 'go') {
-    jumpTo(ending.to, ending.jump);
+  if (terminator.kind === 'return') return;
+  if (terminator.kind === 'go') {
+    jumpTo(terminator.to, terminator.jumpPc);
     return;
   }
-  const test = hooks.condition(ending);
+  const test = hooks.writeCondition(terminator);
   const { pc } = writer;
   writer.emit(`if(${test}){`);
-  hooks.taken(ending);
-  jumpTo(ending.yes, ending.kind === 'test' ? ending.jump : undefined);
+  hooks.writeTakenBranch(terminator);
+  jumpTo(terminator.trueTarget, terminator.kind === 'test' ? terminator.jumpPc : undefined);
   writer.emit('}');
   writer.pc = pc;
-  jumpTo(ending.no, undefined);
+  jumpTo(terminator.falseTarget, undefined);
 }
 
 interface Jump {

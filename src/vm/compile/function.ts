@@ -2,7 +2,18 @@
  * Generates the JS for one Lua function: a factory that takes the upvalues and returns the closure,
  * `(u0,u1)=>function(r0,r1,...va){…}`.
  */
-import { argA, argAx, argB, argBx, argC, argSBx, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import {
+  argA,
+  argAx,
+  argB,
+  argBx,
+  argC,
+  argSBx,
+  ENVIRONMENT_NAME,
+  OP,
+  opOf,
+  type Proto,
+} from '../code/proto.ts';
 import { writeGetGlobal, writeGetTable, writeSelf, writeSetGlobal, writeSetTable } from './access.ts';
 import {
   writeCall,
@@ -17,7 +28,7 @@ import { MAX_STRUCTURED_BLOCKS, writeDispatch } from './dispatch.ts';
 import { analyseFlow, findBlocks, isReducible, lastPcOf, type Terminator } from './flow/block.ts';
 import { analyseRegisters, type RegisterFlow } from './flow/register-flow.ts';
 import {
-  condition,
+  testCondition,
   writeArithmetic,
   writeConcat,
   writeLength,
@@ -25,26 +36,31 @@ import {
   writeUnaryMinus,
 } from './operation.ts';
 import { type StructureHooks, writeStructure } from './structure.ts';
-import { fuelLeft, type Shared, Writer } from './writer.ts';
+import { chargeFuelCode, type SharedState, Writer } from './writer.ts';
 
 type InstructionWriter = (writer: Writer, instruction: number) => void;
 
-const INSTRUCTIONS = new Map<number, InstructionWriter>([
-  [OP.MOVE, (writer, instruction) => writer.write(argA(instruction), writer.read(argB(instruction)))],
+const WRITER_BY_OPCODE = new Map<number, InstructionWriter>([
+  [
+    OP.MOVE,
+    (writer, instruction) => writer.writeRegister(argA(instruction), writer.readRegister(argB(instruction))),
+  ],
   [
     OP.LOADK,
     (writer, instruction) =>
-      writer.write(argA(instruction), writer.fixed(writer.constant(argBx(instruction)))),
+      writer.writeRegister(argA(instruction), writer.constantCode(writer.constant(argBx(instruction)))),
   ],
   [
     OP.LOADBOOL,
-    (writer, instruction) => writer.write(argA(instruction), argB(instruction) !== 0 ? 'true' : 'false'),
+    (writer, instruction) =>
+      writer.writeRegister(argA(instruction), argB(instruction) !== 0 ? 'true' : 'false'),
   ],
   [OP.LOADNIL, writeNil],
-  [OP.GETUPVAL, (writer, instruction) => writer.write(argA(instruction), `u${argB(instruction)}.v`)],
+  [OP.GETUPVAL, (writer, instruction) => writer.writeRegister(argA(instruction), `u${argB(instruction)}.v`)],
   [
     OP.SETUPVAL,
-    (writer, instruction) => writer.emit(`u${argB(instruction)}.v=${writer.read(argA(instruction))};`),
+    (writer, instruction) =>
+      writer.emit(`u${argB(instruction)}.v=${writer.readRegister(argA(instruction))};`),
   ],
   [OP.GETTABUP, writeGetGlobal],
   [OP.GETTABLE, writeGetTable],
@@ -67,7 +83,7 @@ const INSTRUCTIONS = new Map<number, InstructionWriter>([
   [OP.RETURN, writeReturn],
   [OP.FORPREP, writeForPreparation],
   [OP.TFORCALL, writeIteratorCall],
-  [OP.SETLIST, writeItems],
+  [OP.SETLIST, writeSetListInstruction],
   [OP.CLOSURE, writeClosure],
   [OP.VARARG, writeVararg],
   [OP.EXTRAARG, () => undefined],
@@ -75,10 +91,10 @@ const INSTRUCTIONS = new Map<number, InstructionWriter>([
 
 function writeNil(writer: Writer, instruction: number): void {
   for (let i = argA(instruction); i <= argA(instruction) + argB(instruction); i++)
-    writer.write(i, 'undefined');
+    writer.writeRegister(i, 'undefined');
 }
 
-function writeItems(writer: Writer, instruction: number): void {
+function writeSetListInstruction(writer: Writer, instruction: number): void {
   const batch =
     argC(instruction) === 0 ? argAx(writer.proto.code[writer.pc + 1] as number) : argC(instruction);
   writeSetList(writer, instruction, batch);
@@ -87,20 +103,20 @@ function writeItems(writer: Writer, instruction: number): void {
 function writeClosure(writer: Writer, instruction: number): void {
   const child = writer.proto.children[argBx(instruction)] as Proto;
   const upvalues = child.upvalues
-    .filter(({ name }) => name !== ENVIRONMENT)
+    .filter(({ name }) => name !== ENVIRONMENT_NAME)
     .map(({ inStack, index }) => (inStack ? `r${index}` : `u${index}`));
-  writer.write(argA(instruction), `${writer.shared.factory(child)}(${upvalues})`);
+  writer.writeRegister(argA(instruction), `${writer.shared.factory(child)}(${upvalues})`);
 }
 
 function writeForPreparation(writer: Writer, instruction: number): void {
-  const [index, limit, stride] = [0, 1, 2].map((i) => writer.read(argA(instruction) + i)) as [
+  const [index, limit, stride] = [0, 1, 2].map((i) => writer.readRegister(argA(instruction) + i)) as [
     string,
     string,
     string,
   ];
   const guard = [0, 1, 2]
     .filter((i) => !writer.isNumber(argA(instruction) + i))
-    .map((i) => `typeof ${writer.read(argA(instruction) + i)}!=='number'`);
+    .map((i) => `typeof ${writer.readRegister(argA(instruction) + i)}!=='number'`);
   if (guard.length > 0) {
     writer.emit(`if(${guard.join('||')}){x=prepareFor(${index},${limit},${stride},${writer.site()});`);
     writer.emit(`${index}=x[0];${limit}=x[1];${stride}=x[2];}`);
@@ -126,26 +142,27 @@ function constantStep(proto: Proto, pc: number): number | undefined {
 
 function loopCondition(writer: Writer, pc: number): string {
   const a = argA(writer.proto.code[pc] as number);
-  if (opOf(writer.proto.code[pc] as number) === OP.TFORLOOP) return `${writer.read(a + 1)}!==undefined`;
-  const [index, limit, stride] = [0, 1, 2].map((i) => writer.read(a + i)) as [string, string, string];
+  if (opOf(writer.proto.code[pc] as number) === OP.TFORLOOP)
+    return `${writer.readRegister(a + 1)}!==undefined`;
+  const [index, limit, stride] = [0, 1, 2].map((i) => writer.readRegister(a + i)) as [string, string, string];
   writer.emit(`${index}=${index}+${stride};`);
   const step = constantStep(writer.proto, pc);
   if (step === undefined) return `${stride}>0?${index}<=${limit}:${limit}<=${index}`;
   return step > 0 ? `${index}<=${limit}` : `${limit}<=${index}`;
 }
 
-function writeTaken(writer: Writer, ending: Terminator & { kind: 'test' | 'loop' }): void {
+function writeTakenBranch(writer: Writer, ending: Terminator & { kind: 'test' | 'loop' }): void {
   const instruction = writer.proto.code[ending.pc] as number;
   const a = argA(instruction);
   switch (opOf(instruction)) {
     case OP.TESTSET:
-      writer.write(a, writer.read(argB(instruction)));
+      writer.writeRegister(a, writer.readRegister(argB(instruction)));
       return;
     case OP.FORLOOP:
-      writer.write(a + 3, writer.read(a));
+      writer.writeRegister(a + 3, writer.readRegister(a));
       return;
     case OP.TFORLOOP:
-      writer.write(a, writer.read(a + 1));
+      writer.writeRegister(a, writer.readRegister(a + 1));
       return;
   }
 }
@@ -155,37 +172,37 @@ function writeBody(writer: Writer, start = 0): void {
   const { code } = writer.proto;
   const blocks = findBlocks(code, start);
   if (blocks.length > MAX_STRUCTURED_BLOCKS || (start > 0 && !isReducible(blocks))) {
-    writeDispatch(writer, blocks, hooksOf(writer, undefined));
+    writeDispatch(writer, blocks, createStructureHooks(writer, undefined));
     return;
   }
   const registers = analyseRegisters(writer, start === 0 ? blocks : findBlocks(code));
-  writeStructure(writer, analyseFlow(blocks), hooksOf(writer, registers));
+  writeStructure(writer, analyseFlow(blocks), createStructureHooks(writer, registers));
 }
 
 /** The callbacks that emit blocks and their terminators. Without `registers`, no types are inferred. */
-function hooksOf(writer: Writer, registers: RegisterFlow | undefined): StructureHooks {
+function createStructureHooks(writer: Writer, registers: RegisterFlow | undefined): StructureHooks {
   const { code } = writer.proto;
   const isProbed = writer.shared.probe !== undefined;
   return {
-    body: (block) => {
-      writer.facts = new Map(registers?.atStart[block.rank]);
+    writeBody: (block) => {
+      writer.facts = new Map(registers?.factsAtStart[block.rank]);
       writer.blockStart = block.start;
       for (writer.pc = block.start; writer.pc < block.end; writer.pc++) {
-        if (isProbed) writer.probe(writer.pc);
+        if (isProbed) writer.emitProbe(writer.pc);
         const instruction = code[writer.pc] as number;
-        const write = INSTRUCTIONS.get(opOf(instruction));
+        const write = WRITER_BY_OPCODE.get(opOf(instruction));
         if (write === undefined) throw new Error(`no such instruction: ${opOf(instruction)}`);
         write(writer, instruction);
-        registers?.step(writer.facts, writer.pc);
+        registers?.transfer(writer.facts, writer.pc);
       }
-      if (isProbed && lastPcOf(block) >= block.end) writer.probe(lastPcOf(block));
+      if (isProbed && lastPcOf(block) >= block.end) writer.emitProbe(lastPcOf(block));
     },
-    condition: (ending) => {
+    writeCondition: (ending) => {
       writer.pc = ending.pc;
       if (ending.kind === 'loop') return loopCondition(writer, ending.pc);
-      return writer.probedTest(condition(writer, code[ending.pc] as number));
+      return writer.probedTest(testCondition(writer, code[ending.pc] as number));
     },
-    taken: (ending) => writeTaken(writer, ending),
+    writeTakenBranch: (ending) => writeTakenBranch(writer, ending),
   };
 }
 
@@ -195,7 +212,7 @@ const TEMPORARIES = new Map(
 );
 
 /** Declares the registers, and the temporaries that the body uses. */
-function declarations(writer: Writer, registers: readonly string[]): string {
+function declareVariables(writer: Writer, registers: readonly string[]): string {
   const body = writer.text();
   // Declare only the temporaries in use, because each takes stack space, which matters in deep recursion.
   const variables = ['n', 'i', 'v', 'x', 'y', 'z', 'm'].filter((name) => TEMPORARIES.get(name)?.test(body));
@@ -211,51 +228,51 @@ function declarations(writer: Writer, registers: readonly string[]): string {
  * Returns the JS declarations for a function's registers. A register that a closure captures is wrapped in a `Box`.
  * Parameters are already declared, so they are only included if they need a `Box`.
  */
-function freshRegisters({ proto, captured }: Writer): string[] {
+function registerDeclarations({ proto, capturedRegisters }: Writer): string[] {
   const registers: string[] = [];
   for (let register = 0; register < proto.registers; register++) {
     if (register >= proto.params)
-      registers.push(captured.has(register) ? `r${register}=new Box(undefined)` : `r${register}`);
-    else if (captured.has(register)) registers.push(`r${register}=new Box(p${register})`);
+      registers.push(capturedRegisters.has(register) ? `r${register}=new Box(undefined)` : `r${register}`);
+    else if (capturedRegisters.has(register)) registers.push(`r${register}=new Box(p${register})`);
   }
   return registers;
 }
 
 /** The JS names of a function's upvalues. */
 function capturedNames({ upvalues }: Proto): readonly string[] {
-  return upvalues.flatMap(({ name }, i) => (name === ENVIRONMENT ? [] : [`u${i}`]));
+  return upvalues.flatMap(({ name }, i) => (name === ENVIRONMENT_NAME ? [] : [`u${i}`]));
 }
 
 /**
  * Generates a factory for entering a function at instruction `start` (on-stack replacement). The resulting function
  * takes the interpreter's registers and varargs.
  */
-export function writeOsrEntry(proto: Proto, shared: Shared, start: number): string {
+export function writeOsrEntry(proto: Proto, shared: SharedState, start: number): string {
   const writer = new Writer(proto, shared);
   writeBody(writer, start);
   const registers = Array.from({ length: proto.registers }, (_, i) => {
     const value = `registers[${i}]`;
-    return writer.captured.has(i)
+    return writer.capturedRegisters.has(i)
       ? `r${i}=${value} instanceof Box?${value}:new Box(${value})`
       : `r${i}=${value}`;
   });
-  const body = `(function(registers,va){${declarations(writer, registers)}${writer.text()}})`;
+  const body = `(function(registers,va){${declareVariables(writer, registers)}${writer.text()}})`;
   return `(function(${capturedNames(proto)}){return ${body}})`;
 }
 
 /** Generates a function's factory. `unit` is the JS name of the `Unit` that can create its generator form. */
-export function writeFunction(proto: Proto, shared: Shared, unit: string): string {
+export function writeFunction(proto: Proto, shared: SharedState, unit: string): string {
   const writer = new Writer(proto, shared);
   const params: string[] = [];
-  for (let i = 0; i < proto.params; i++) params.push(writer.captured.has(i) ? `p${i}` : `r${i}`);
+  for (let i = 0; i < proto.params; i++) params.push(writer.capturedRegisters.has(i) ? `p${i}` : `r${i}`);
   if (proto.isVararg) params.push('...va');
   const passed = capturedNames(proto);
   const head = new Writer(proto, shared);
   if (shared.mode === 'generator') head.spendFuel(proto.code.length);
-  else head.emit(`if(${fuelLeft(proto.code.length)}<0&&S.enter(${unit},[${passed}]))return NONE;`);
-  const start = proto.arg === 'table' ? `${writer.read(proto.params)}=extraArguments(va);` : '';
+  else head.emit(`if(${chargeFuelCode(proto.code.length)}<0&&S.enter(${unit},[${passed}]))return NONE;`);
+  const start = proto.arg === 'table' ? `${writer.readRegister(proto.params)}=extraArguments(va);` : '';
   writeBody(writer);
-  const body = `{${head.text()}${declarations(writer, freshRegisters(writer))}${start}${writer.text()}}`;
+  const body = `{${head.text()}${declareVariables(writer, registerDeclarations(writer))}${start}${writer.text()}}`;
   if (shared.mode === 'generator') return generatorFactory(passed, params, body);
   const text = `function(${params})${body}`;
   // Parentheses make V8 compile the main function eagerly. Otherwise it would preparse it now and parse it again later.

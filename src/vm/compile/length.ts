@@ -5,10 +5,10 @@
 import { OP, opOf, type Proto } from '../code/proto.ts';
 
 /** V8's max_optimized_bytecode_size. */
-const MAX_BYTES = 60 * 1024;
+const MAX_OPTIMIZED_BYTECODE_BYTES = 60 * 1024;
 
 /** Measured size of V8's bytecode for the instructions that are inlined. All others are smaller. */
-const BYTES = new Map<number, number>([
+const BYTECODE_BYTES_BY_OPCODE = new Map<number, number>([
   [OP.GETTABUP, 70],
   [OP.GETTABLE, 100],
   [OP.SETTABUP, 130],
@@ -18,11 +18,11 @@ const BYTES = new Map<number, number>([
   [OP.TAILCALL, 100],
   [OP.TFORCALL, 540],
 ]);
-const OTHER_BYTES = 30;
+const DEFAULT_BYTECODE_BYTES = 30;
 
 /** Whether a function is too long to inline its table accesses. */
-export function isLong({ code }: Proto): boolean {
+export function isTooLongToInline({ code }: Proto): boolean {
   let bytes = 0;
-  for (const word of code) bytes += BYTES.get(opOf(word)) ?? OTHER_BYTES;
-  return bytes > MAX_BYTES;
+  for (const word of code) bytes += BYTECODE_BYTES_BY_OPCODE.get(opOf(word)) ?? DEFAULT_BYTECODE_BYTES;
+  return bytes > MAX_OPTIMIZED_BYTECODE_BYTES;
 }

@@ -4,10 +4,10 @@
  */
 import type { Constant } from '../code/proto.ts';
 
-const UNSAFE = /["\\\0-\x1f]/g;
+const ESCAPED_CHARACTERS = /["\\\0-\x1f]/g;
 
 function stringLiteral(text: string): string {
-  const safe = text.replace(UNSAFE, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  const safe = text.replace(ESCAPED_CHARACTERS, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`);
   return `"${safe}"`;
 }
 

@@ -26,49 +26,49 @@ export function numberGuard(writer: Writer, operands: readonly number[], texts: 
 }
 
 /** Returns an operand as a variable or literal, which is safe to use more than once. */
-function simple(writer: Writer, operand: number, name: string): string {
-  return (operand & CONSTANT_BIT) !== 0 ? writer.operand(operand) : writer.local(operand, name);
+function reusableOperand(writer: Writer, operand: number, name: string): string {
+  return (operand & CONSTANT_BIT) !== 0 ? writer.operand(operand) : writer.registerAsVariable(operand, name);
 }
 
 /** ADD, SUB, MUL, DIV, MOD and POW. */
 export function writeArithmetic(writer: Writer, instruction: number): void {
   const [left, right] = [argB(instruction), argC(instruction)];
-  const a = simple(writer, left, 'x');
-  const b = simple(writer, right, 'y');
+  const a = reusableOperand(writer, left, 'x');
+  const b = reusableOperand(writer, right, 'y');
   const operator = OPERATORS.get(opOf(instruction));
   if (operator === undefined) throw new Error(`no such operator: ${opOf(instruction)}`);
   const guard = numberGuard(writer, [left, right], [a, b]);
   const fast = operator.text(a, b);
-  writer.write(
+  writer.writeRegister(
     argA(instruction),
     guard === ''
       ? fast
-      : `${guard}?${fast}:${writer.helper(`${operator.helper}(${a},${b},${writer.site()})`)}`,
+      : `${guard}?${fast}:${writer.wrapMetamethodCall(`${operator.helper}(${a},${b},${writer.site()})`)}`,
   );
 }
 
 export function writeUnaryMinus(writer: Writer, instruction: number): void {
-  const a = simple(writer, argB(instruction), 'x');
+  const a = reusableOperand(writer, argB(instruction), 'x');
   const guard = numberGuard(writer, [argB(instruction)], [a]);
-  writer.write(
+  writer.writeRegister(
     argA(instruction),
-    guard === '' ? `-${a}` : `${guard}?-${a}:${writer.helper(`negate(${a},${writer.site()})`)}`,
+    guard === '' ? `-${a}` : `${guard}?-${a}:${writer.wrapMetamethodCall(`negate(${a},${writer.site()})`)}`,
   );
 }
 
 export function writeNot(writer: Writer, instruction: number): void {
-  const a = simple(writer, argB(instruction), 'x');
-  writer.write(argA(instruction), `${a}===undefined||${a}===false`);
+  const a = reusableOperand(writer, argB(instruction), 'x');
+  writer.writeRegister(argA(instruction), `${a}===undefined||${a}===false`);
 }
 
 export function writeLength(writer: Writer, instruction: number): void {
-  const a = simple(writer, argB(instruction), 'x');
+  const a = reusableOperand(writer, argB(instruction), 'x');
   if (writer.isString(argB(instruction))) {
-    writer.write(argA(instruction), `${a}.length`);
+    writer.writeRegister(argA(instruction), `${a}.length`);
     return;
   }
-  const slow = writer.helper(`len(${a},${writer.site()})`);
-  writer.write(
+  const slow = writer.wrapMetamethodCall(`len(${a},${writer.site()})`);
+  writer.writeRegister(
     argA(instruction),
     `${a} instanceof T?${a}.length():typeof ${a}==='string'?${a}.length:${slow}`,
   );
@@ -78,24 +78,28 @@ export function writeLength(writer: Writer, instruction: number): void {
 export function writeConcat(writer: Writer, instruction: number): void {
   const registers: number[] = [];
   for (let register = argB(instruction); register <= argC(instruction); register++) registers.push(register);
-  const texts = registers.map((register) => writer.read(register));
+  const texts = registers.map((register) => writer.readRegister(register));
   const guard = texts
     .filter((_, i) => !writer.isString(registers[i] as number))
     .map((text) => `typeof ${text}==='string'`)
     .join('&&');
-  const slow = writer.helper(
+  const slow = writer.wrapMetamethodCall(
     texts.length === 2 ? `concat(${texts},${writer.site()})` : `concatAll([${texts}],${writer.site()})`,
   );
-  writer.write(argA(instruction), texts.length > 3 ? slow : `${guard || 'true'}?${texts.join('+')}:${slow}`);
+  writer.writeRegister(
+    argA(instruction),
+    texts.length > 3 ? slow : `${guard || 'true'}?${texts.join('+')}:${slow}`,
+  );
 }
 
 /** The JS condition for EQ, LT, LE, TEST or TESTSET. It is true if the following jump is taken. */
-export function condition(writer: Writer, instruction: number): string {
+export function testCondition(writer: Writer, instruction: number): string {
   const op = opOf(instruction);
-  if (op === OP.TEST) return truthinessTest(simple(writer, argA(instruction), 'x'), argC(instruction) !== 0);
+  if (op === OP.TEST)
+    return truthinessTest(reusableOperand(writer, argA(instruction), 'x'), argC(instruction) !== 0);
   if (op === OP.TESTSET)
-    return truthinessTest(simple(writer, argB(instruction), 'x'), argC(instruction) !== 0);
-  const test = op === OP.EQ ? equality(writer, instruction) : ordering(writer, instruction);
+    return truthinessTest(reusableOperand(writer, argB(instruction), 'x'), argC(instruction) !== 0);
+  const test = op === OP.EQ ? equalityCondition(writer, instruction) : orderingCondition(writer, instruction);
   return argA(instruction) !== 0 ? test : `!(${test})`;
 }
 
@@ -103,23 +107,23 @@ function truthinessTest(value: string, wanted: boolean): string {
   return wanted ? `${value}!==undefined&&${value}!==false` : `${value}===undefined||${value}===false`;
 }
 
-function equality(writer: Writer, instruction: number): string {
+function equalityCondition(writer: Writer, instruction: number): string {
   const [left, right] = [argB(instruction), argC(instruction)];
-  const a = simple(writer, left, 'x');
-  const b = simple(writer, right, 'y');
+  const a = reusableOperand(writer, left, 'x');
+  const b = reusableOperand(writer, right, 'y');
   const isSimple = (left & CONSTANT_BIT) !== 0 || (right & CONSTANT_BIT) !== 0;
   if (isSimple || writer.isNumber(left) || writer.isNumber(right)) return `${a}===${b}`;
-  return `${a}===${b}||${a} instanceof T&&${writer.helper(`equalTables(${a},${b},${writer.site()})`)}`;
+  return `${a}===${b}||${a} instanceof T&&${writer.wrapMetamethodCall(`equalTables(${a},${b},${writer.site()})`)}`;
 }
 
-function ordering(writer: Writer, instruction: number): string {
+function orderingCondition(writer: Writer, instruction: number): string {
   const [left, right] = [argB(instruction), argC(instruction)];
-  const a = simple(writer, left, 'x');
-  const b = simple(writer, right, 'y');
+  const a = reusableOperand(writer, left, 'x');
+  const b = reusableOperand(writer, right, 'y');
   const isLess = opOf(instruction) === OP.LT;
   const fast = `${a}${isLess ? '<' : '<='}${b}`;
   const guard = numberGuard(writer, [left, right], [a, b]);
   if (guard === '') return fast;
-  const slow = writer.helper(`${isLess ? 'less' : 'lessEqual'}(${a},${b},${writer.site()})`);
+  const slow = writer.wrapMetamethodCall(`${isLess ? 'less' : 'lessEqual'}(${a},${b},${writer.site()})`);
   return `(${guard}?${fast}:${slow})`;
 }

@@ -4,51 +4,51 @@
  * other block is placed where its only predecessor jumps to it.
  */
 
-import { type Block, closesFrom, type Flow, type Terminator } from './flow/block.ts';
+import { type Block, type ControlFlow, firstClosedRegister, type Terminator } from './flow/block.ts';
 import type { Writer } from './writer.ts';
 
 export interface StructureHooks {
   /** Emits a block's instructions, without its terminator. */
-  readonly body: (block: Block) => void;
+  readonly writeBody: (block: Block) => void;
   /** Emits the setup for a conditional terminator, and returns its JS condition. */
-  readonly condition: (ending: Terminator & { kind: 'test' | 'loop' }) => string;
+  readonly writeCondition: (ending: Terminator & { kind: 'test' | 'loop' }) => string;
   /** Emits the assignments that only happen if the condition is true. */
-  readonly taken: (ending: Terminator & { kind: 'test' | 'loop' }) => void;
+  readonly writeTakenBranch: (ending: Terminator & { kind: 'test' | 'loop' }) => void;
 }
 
-interface Tree extends Flow {
+interface DominatorTree extends ControlFlow {
   /**
    * For each block, the merge blocks (where several paths join) to emit after it, outermost last. For a loop header,
-   * `inner` lists the merge blocks inside the loop, and `outer` lists those after it.
+   * `innerMerges` lists the merge blocks inside the loop, and `outerMerges` lists those after it.
    */
-  readonly inner: readonly number[][];
-  readonly outer: readonly number[][];
+  readonly innerMerges: readonly number[][];
+  readonly outerMerges: readonly number[][];
 }
 
-function buildTree(flow: Flow, loopMembers: (header: number) => ReadonlySet<number>): Tree {
-  const inner: number[][] = flow.blocks.map(() => []);
-  const outer: number[][] = flow.blocks.map(() => []);
+function buildTree(flow: ControlFlow, loopMembers: (header: number) => ReadonlySet<number>): DominatorTree {
+  const innerMerges: number[][] = flow.blocks.map(() => []);
+  const outerMerges: number[][] = flow.blocks.map(() => []);
   for (const { index } of flow.blocks) {
     if (!flow.isMerge[index]) continue;
-    const parent = flow.parent[index] as number;
-    const isOutside = flow.isHeader[parent] && !loopMembers(parent).has(index);
-    (isOutside ? outer : inner)[parent]?.push(index);
+    const parent = flow.dominators[index] as number;
+    const isOutside = flow.isLoopHeader[parent] && !loopMembers(parent).has(index);
+    (isOutside ? outerMerges : innerMerges)[parent]?.push(index);
   }
-  return { ...flow, inner, outer };
+  return { ...flow, innerMerges, outerMerges };
 }
 
 /** Emits the whole function body. */
-export function writeStructure(writer: Writer, flow: Flow, hooks: StructureHooks): void {
-  const tree = buildTree(flow, (header) => flow.loops[header] ?? new Set());
-  new Structure(writer, tree, hooks).tree(0);
+export function writeStructure(writer: Writer, flow: ControlFlow, hooks: StructureHooks): void {
+  const tree = buildTree(flow, (header) => flow.loopBodies[header] ?? new Set());
+  new StructureWriter(writer, tree, hooks).writeSubtree(0);
 }
 
-class Structure {
+class StructureWriter {
   readonly #writer: Writer;
-  readonly #tree: Tree;
+  readonly #tree: DominatorTree;
   readonly #hooks: StructureHooks;
 
-  constructor(writer: Writer, tree: Tree, hooks: StructureHooks) {
+  constructor(writer: Writer, tree: DominatorTree, hooks: StructureHooks) {
     this.#writer = writer;
     this.#tree = tree;
     this.#hooks = hooks;
@@ -57,12 +57,12 @@ class Structure {
   /**
    * Emits a block and everything that it dominates. The last merge block is handled by iteration instead of recursion.
    */
-  tree(start: number): void {
+  writeSubtree(start: number): void {
     for (let index: number | undefined = start; index !== undefined; ) {
-      const after: number[] = this.#tree.isHeader[index]
-        ? (this.#tree.outer[index] as number[])
-        : (this.#tree.inner[index] as number[]);
-      index = this.#within(index, after);
+      const after: number[] = this.#tree.isLoopHeader[index]
+        ? (this.#tree.outerMerges[index] as number[])
+        : (this.#tree.innerMerges[index] as number[]);
+      index = this.#writeWithinMerges(index, after);
     }
   }
 
@@ -70,57 +70,61 @@ class Structure {
    * Emits the basic block `index`, wrapped in one labelled JS block for each of `merges`. Each merge block is emitted
    * after its JS block closes, except the last one, which is returned for the caller to emit.
    */
-  #within(index: number, merges: readonly number[]): number | undefined {
+  #writeWithinMerges(index: number, merges: readonly number[]): number | undefined {
     for (let i = merges.length - 1; i >= 0; i--) this.#writer.emit(`b${merges[i]}:{`);
-    if (this.#tree.isHeader[index]) this.#loop(index);
-    else this.#node(index);
+    if (this.#tree.isLoopHeader[index]) this.#writeLoop(index);
+    else this.#writeNode(index);
     for (let i = 0; i < merges.length; i++) {
       this.#writer.emit('}');
-      if (i < merges.length - 1) this.tree(merges[i] as number);
+      if (i < merges.length - 1) this.writeSubtree(merges[i] as number);
     }
     return merges.at(-1);
   }
 
-  #loop(index: number): void {
+  #writeLoop(index: number): void {
     this.#writer.emit(`l${index}:for(;;){`);
-    const merges = this.#tree.inner[index] as number[];
+    const merges = this.#tree.innerMerges[index] as number[];
     for (let i = merges.length - 1; i >= 0; i--) this.#writer.emit(`b${merges[i]}:{`);
-    this.#node(index);
+    this.#writeNode(index);
     for (const merge of merges) {
       this.#writer.emit('}');
-      this.tree(merge);
+      this.writeSubtree(merge);
     }
     this.#writer.emit('}');
   }
 
-  #node(index: number): void {
+  #writeNode(index: number): void {
     const block = this.#tree.blocks[index] as Block;
-    this.#hooks.body(block);
-    const { ending } = block;
-    if (ending.kind === 'return') return;
-    if (ending.kind === 'go') {
-      this.#branch(index, ending.to, ending.jump);
+    this.#hooks.writeBody(block);
+    const { terminator } = block;
+    if (terminator.kind === 'return') return;
+    if (terminator.kind === 'go') {
+      this.#writeBranch(index, terminator.to, terminator.jumpPc);
       return;
     }
-    const test = this.#hooks.condition(ending);
+    const test = this.#hooks.writeCondition(terminator);
     const { pc } = this.#writer;
     this.#writer.emit(`if(${test}){`);
-    this.#hooks.taken(ending);
-    this.#branch(index, ending.yes, ending.kind === 'test' ? ending.jump : undefined);
+    this.#hooks.writeTakenBranch(terminator);
+    this.#writeBranch(
+      index,
+      terminator.trueTarget,
+      terminator.kind === 'test' ? terminator.jumpPc : undefined,
+    );
     this.#writer.emit('}else{');
     this.#writer.pc = pc;
-    this.#branch(index, ending.no, undefined);
+    this.#writeBranch(index, terminator.falseTarget, undefined);
     this.#writer.emit('}');
   }
 
-  #branch(from: number, to: number, jump: number | undefined): void {
+  #writeBranch(from: number, to: number, jump: number | undefined): void {
     const target = this.#tree.blocks[to] as Block;
     writeClose(this.#writer, jump);
     if (target.rank <= (this.#tree.blocks[from] as Block).rank)
       this.#writer.spendFuel(this.#writer.pc - target.start);
     if (to <= from) this.#writer.emit(`continue l${to};`);
     else if (this.#tree.isMerge[to]) this.#writer.emit(`break b${to};`);
-    else this.tree(to);
+    else this.writeSubtree(to);
   }
 }
 
@@ -129,8 +133,8 @@ class Structure {
  * ones.
  */
 export function writeClose(writer: Writer, jump: number | undefined): void {
-  const from = closesFrom(writer.proto.code, jump);
+  const from = firstClosedRegister(writer.proto.code, jump);
   if (from === undefined) return;
-  for (const register of writer.captured)
+  for (const register of writer.capturedRegisters)
     if (register >= from) writer.emit(`r${register}=new Box(undefined);`);
 }

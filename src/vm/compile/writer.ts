@@ -8,38 +8,38 @@
  * - `n`, `i`, `v`, `x`, `y`, `z`: temporaries.
  */
 
-import { isBeginning, type Point, type Probe } from '../code/probe.ts';
-import { argBx, CONSTANT_BIT, type Constant, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import { type Probe, type ProbePoint, startsLineOrBlock } from '../code/probe.ts';
+import { argBx, CONSTANT_BIT, type Constant, ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
 import type { Mode } from '../runtime/code-environment.ts';
 import { fuelFor } from '../runtime/state.ts';
 import type { FixedGlobals } from '../value/fixed-globals.ts';
 import { hashString } from '../value/hash.ts';
 import type { LuaValue } from '../value/value.ts';
 import type { Fact } from './flow/register-flow.ts';
-import { isLong } from './length.ts';
-import type { Names } from './names.ts';
+import { isTooLongToInline } from './length.ts';
+import type { GeneratedNames } from './names.ts';
 
 /** State shared by all functions that are compiled together. */
-export interface Shared {
+export interface SharedState {
   readonly mode: Mode;
   readonly globals: FixedGlobals;
   readonly probe: Probe | undefined;
-  readonly names: Names;
+  readonly names: GeneratedNames;
   /** Returns the JS name of a nested function's closure factory. */
   factory(child: Proto): string;
 }
 
 /** A field in a table constructor with a precomputed layout (see constructor.ts). */
-export interface Field {
+export interface ConstructorField {
   /** All field names of the constructor, in source order. */
   readonly names: readonly string[];
   readonly index: number;
   /** The index of this field's value in the node array. */
-  readonly place: number;
+  readonly valueIndex: number;
   /**
    * Whether the field names all hash to different slots. If so, a nil value doesn't affect where the other fields go.
    */
-  readonly isApart: boolean;
+  readonly isCollisionFree: boolean;
 }
 
 /** The registers that closures capture. */
@@ -48,84 +48,84 @@ function findCaptured(proto: Proto): ReadonlySet<number> {
   for (const word of proto.code) {
     if (opOf(word) !== OP.CLOSURE) continue;
     for (const { name, inStack, index } of (proto.children[argBx(word)] as Proto).upvalues) {
-      if (inStack && name !== ENVIRONMENT) captured.add(index);
+      if (inStack && name !== ENVIRONMENT_NAME) captured.add(index);
     }
   }
   return captured;
 }
 
 /** The JS expression that charges fuel for this many instructions and evaluates to the remaining fuel. */
-export function fuelLeft(instructions: number): string {
+export function chargeFuelCode(instructions: number): string {
   const units = fuelFor(instructions);
   return units === 1 ? '--S.fuel' : `(S.fuel-=${units})`;
 }
 
 /** The emitted fragments are joined whenever there are this many. */
-const MAX_PARTS = 1024;
+const MAX_PENDING_FRAGMENTS = 1024;
 
 export class Writer {
   readonly proto: Proto;
-  readonly shared: Shared;
-  readonly captured: ReadonlySet<number>;
+  readonly shared: SharedState;
+  readonly capturedRegisters: ReadonlySet<number>;
   readonly globals: FixedGlobals;
   /** Whether the function is too long to inline table access (see length.ts). */
-  readonly isLong: boolean;
+  readonly isTooLongToInline: boolean;
   /** The index of the current instruction. */
   pc = 0;
   /** The first instruction of the current block. */
   blockStart = 0;
   /** The constructor fields with a precomputed layout, by the pc of the instruction that sets them. */
-  readonly fields = new Map<number, Field>();
+  readonly fields = new Map<number, ConstructorField>();
   /** The inferred register types at the current instruction. */
   facts: Map<number, Fact> = new Map();
   /** Whether the previous call's result, in `m`, is known to be a single value rather than an array. */
-  isOpenBare = false;
+  isResultSingleValue = false;
   /**
-   * The code generated so far. New fragments are collected in `#parts`, and are periodically joined into one string
-   * that is added to `#pieces`.
+   * The code generated so far. New fragments are collected in `#pendingFragments`, and are periodically joined into one string
+   * that is added to `#joinedFragments`.
    */
-  readonly #pieces: string[] = [];
-  #parts: string[] = [];
+  readonly #joinedFragments: string[] = [];
+  #pendingFragments: string[] = [];
 
-  constructor(proto: Proto, shared: Shared) {
+  constructor(proto: Proto, shared: SharedState) {
     this.proto = proto;
     this.shared = shared;
-    this.captured = findCaptured(proto);
+    this.capturedRegisters = findCaptured(proto);
     this.globals = shared.globals;
-    this.isLong = isLong(proto);
+    this.isTooLongToInline = isTooLongToInline(proto);
   }
 
   emit(text: string): void {
-    if (this.#parts.push(text) === MAX_PARTS) this.#join();
+    if (this.#pendingFragments.push(text) === MAX_PENDING_FRAGMENTS) this.#join();
   }
 
   text(): string {
     this.#join();
-    const text = this.#pieces.join('');
-    this.#pieces.splice(0, Number.POSITIVE_INFINITY, text);
+    const text = this.#joinedFragments.join('');
+    this.#joinedFragments.splice(0, Number.POSITIVE_INFINITY, text);
     return text;
   }
 
   /** Flattens the recent fragments. V8 keeps each as a rope, which takes many times the memory of a flat string. */
   #join(): void {
-    this.#pieces.push(this.#parts.join(''));
-    this.#parts = [];
+    this.#joinedFragments.push(this.#pendingFragments.join(''));
+    this.#pendingFragments = [];
   }
 
-  read(register: number): string {
-    return this.captured.has(register) ? `r${register}.v` : `r${register}`;
+  readRegister(register: number): string {
+    return this.capturedRegisters.has(register) ? `r${register}.v` : `r${register}`;
   }
 
   /** Emits an assignment to a register. */
-  write(register: number, value: string): void {
-    this.emit(`${this.read(register)}=${value};`);
+  writeRegister(register: number, value: string): void {
+    this.emit(`${this.readRegister(register)}=${value};`);
   }
 
   /**
    * Returns a JS variable that holds a register's value. A captured register is first copied to the temporary `name`.
    */
-  local(register: number, name: string): string {
-    if (!this.captured.has(register)) return `r${register}`;
+  registerAsVariable(register: number, name: string): string {
+    if (!this.capturedRegisters.has(register)) return `r${register}`;
     this.emit(`${name}=r${register}.v;`);
     return name;
   }
@@ -135,19 +135,19 @@ export class Writer {
   }
 
   /** The JS for a constant Lua value. */
-  fixed(value: LuaValue): string {
-    return this.shared.names.fixed(value);
+  constantCode(value: LuaValue): string {
+    return this.shared.names.constantCode(value);
   }
 
   /** The JS for an operand, which is a register or a constant. */
   operand(operand: number): string {
     return (operand & CONSTANT_BIT) === 0
-      ? this.read(operand)
-      : this.fixed(this.constant(operand & ~CONSTANT_BIT));
+      ? this.readRegister(operand)
+      : this.constantCode(this.constant(operand & ~CONSTANT_BIT));
   }
 
   /** The value of an operand if it is a constant string. */
-  stringOf(operand: number): string | undefined {
+  constantStringOf(operand: number): string | undefined {
     if ((operand & CONSTANT_BIT) === 0) return undefined;
     const constant = this.constant(operand & ~CONSTANT_BIT);
     return typeof constant === 'string' ? constant : undefined;
@@ -167,14 +167,14 @@ export class Writer {
    * Wraps a runtime call that may invoke a metamethod. In generator form the call may return a generator, which must be
    * run.
    */
-  helper(call: string): string {
+  wrapMetamethodCall(call: string): string {
     return this.shared.mode === 'plain' ? call : `((z=${call})instanceof Gen?yield*z:z)`;
   }
 
   /** Emits code that charges fuel for this many instructions. The generator form may pause here. */
   spendFuel(instructions: number): void {
     const site = this.site();
-    const left = fuelLeft(instructions);
+    const left = chargeFuelCode(instructions);
     if (this.shared.mode === 'plain') this.emit(`if(${left}<0)S.spend(${site});`);
     else this.emit(`if(${left}<0&&S.pause(${site})){yield;S.wake(${site});}`);
   }
@@ -183,7 +183,7 @@ export class Writer {
    * Emits the instrumentation code that runs before the instruction at `pc`, which must be in the current block. Emits
    * nothing if no probe is installed.
    */
-  probe(pc: number): void {
+  emitProbe(pc: number): void {
     this.emit(this.shared.probe?.before(this.#pointAt(pc)) ?? '');
   }
 
@@ -192,10 +192,10 @@ export class Writer {
     return this.shared.probe?.test?.(condition, this.#pointAt(this.pc)) ?? condition;
   }
 
-  #pointAt(pc: number): Point {
+  #pointAt(pc: number): ProbePoint {
     const { proto, shared } = this;
-    const name = (value: object): string => shared.names.fixed(value as LuaValue);
-    return { proto, pc, isBeginning: isBeginning(proto, pc, this.blockStart), name };
+    const bindValue = (value: object): string => shared.names.constantCode(value as LuaValue);
+    return { proto, pc, startsLineOrBlock: startsLineOrBlock(proto, pc, this.blockStart), bindValue };
   }
 
   /**
@@ -209,7 +209,7 @@ export class Writer {
   }
 
   /** The JS for a string key's main position in `table`, as an index into its node array. */
-  static position(table: string, key: string): string {
+  static mainPositionCode(table: string, key: string): string {
     return `(${hashString(key) & 0x3fffffff}&${table}.mask)<<2`;
   }
 }

@@ -19,41 +19,45 @@ const [NIL, BOOLEAN, NUMBER, STRING] = ['\0', '\x01', '\x03', '\x04'] as const;
 /** Returns the Lua 5.1 bytecode of a function and its nested functions, by recompiling its chunk's source. */
 export function dumpFunction({ chunk, place }: Proto, pay: ChargeFuel): string {
   const parts = [HEADER];
-  writeFunction(compileFunctions(new Lexer(chunk.text, pay))[place] as FunctionCode, text(chunk.name), parts);
+  writeFunction(
+    compileFunctions(new Lexer(chunk.text, pay))[place] as FunctionCode,
+    dumpString(chunk.name),
+    parts,
+  );
   return parts.join('');
 }
 
 function writeFunction(code: FunctionCode, source: string, to: string[]): void {
   const { instructions, lines, constants, children, locals, upvalues } = code;
-  to.push(source, integers([code.lineDefined, code.lastLineDefined]));
-  to.push(String.fromCharCode(upvalues.length, code.parameters, code.varargs, code.registers));
-  to.push(counted(instructions));
-  to.push(integers([constants.length]), constants.map(constant).join(''));
-  to.push(integers([children.length]));
-  for (const child of children) writeFunction(child, text(undefined), to);
-  to.push(counted(lines));
-  const lives = locals.map(({ name, start, end }) => text(name) + integers([start, end]));
-  to.push(integers([locals.length]), lives.join(''));
-  to.push(integers([upvalues.length]), upvalues.map(({ name }) => text(name)).join(''));
+  to.push(source, dumpIntegers([code.lineDefined, code.lastLineDefined]));
+  to.push(String.fromCharCode(upvalues.length, code.parameterCount, code.varargs, code.registerCount));
+  to.push(dumpCountedIntegers(instructions));
+  to.push(dumpIntegers([constants.length]), constants.map(dumpConstant).join(''));
+  to.push(dumpIntegers([children.length]));
+  for (const child of children) writeFunction(child, dumpString(undefined), to);
+  to.push(dumpCountedIntegers(lines));
+  const lives = locals.map(({ name, start, end }) => dumpString(name) + dumpIntegers([start, end]));
+  to.push(dumpIntegers([locals.length]), lives.join(''));
+  to.push(dumpIntegers([upvalues.length]), upvalues.map(({ name }) => dumpString(name)).join(''));
 }
 
-function integers(values: readonly number[]): string {
+function dumpIntegers(values: readonly number[]): string {
   const words = Int32Array.from(values);
   return Buffer.from(words.buffer).latin1Slice();
 }
 
-function counted(values: readonly number[]): string {
-  return integers([values.length, ...values]);
+function dumpCountedIntegers(values: readonly number[]): string {
+  return dumpIntegers([values.length, ...values]);
 }
 
 /** Serialises a string: an 8-byte length, the bytes, and a terminating NUL. */
-function text(value: string | undefined): string {
-  return value === undefined ? integers([0, 0]) : `${integers([value.length + 1, 0])}${value}\0`;
+function dumpString(value: string | undefined): string {
+  return value === undefined ? dumpIntegers([0, 0]) : `${dumpIntegers([value.length + 1, 0])}${value}\0`;
 }
 
-function constant(value: Constant): string {
+function dumpConstant(value: Constant): string {
   if (value === undefined) return NIL;
   if (typeof value === 'boolean') return BOOLEAN + (value ? '\x01' : '\0');
-  if (typeof value === 'string') return STRING + text(value);
+  if (typeof value === 'string') return STRING + dumpString(value);
   return NUMBER + Buffer.from(Float64Array.of(value).buffer).latin1Slice();
 }

@@ -10,8 +10,8 @@ import { encodeABC, encodeABx, isTest, OPCODE, withA, withB, withC, withOffset }
  * next. We don't use arrays, because allocation is slow in a new process, and an array per expression would cost more
  * than the rest of the compiler.
  */
-export type Jumps = number;
-export const NO_JUMPS: Jumps = -1;
+export type JumpList = number;
+export const NO_JUMPS: JumpList = -1;
 
 export interface Local {
   readonly name: string;
@@ -30,14 +30,14 @@ export interface Upvalue {
 /** The two targets for patching a jump list (patchlistaux). */
 interface JumpTargets {
   /** The target for jumps whose test also stores a value (TESTSET). `plain` is the target for all others. */
-  readonly test: number;
+  readonly valueTarget: number;
   readonly plain: number;
   /** The register that TESTSET stores its value in, or NOWHERE. */
   readonly register: number;
 }
 
 /** Supplies the line number for new instructions. */
-export interface Reader {
+export interface LineSource {
   /** The line of the last token consumed. */
   readonly lastLine: number;
 }
@@ -60,50 +60,50 @@ export class FunctionCode {
   readonly upvalues: Upvalue[] = [];
   readonly lineDefined: number;
   lastLineDefined = 0;
-  parameters = 0;
+  parameterCount = 0;
   /** A bit mask of VARARG_HASARG, VARARG_ISVARARG and VARARG_NEEDSARG. */
   varargs = 0;
   /** Number of registers needed (maxstacksize). It is at least 2, as in C Lua. */
-  registers = 2;
+  registerCount = 2;
   /** The local variables in scope, indexed by register. */
-  readonly scope: Local[] = [];
+  readonly activeLocals: Local[] = [];
   /** The first free register. */
-  free = 0;
+  firstFreeRegister = 0;
   /** Jumps that target the next instruction to be emitted. */
-  #pending: Jumps = NO_JUMPS;
+  #pendingJumps: JumpList = NO_JUMPS;
   /** The pc of the last jump target. That instruction must not be merged with the one before it. */
   #lastTarget = -1;
   readonly #constantIndexes = new Map<Constant, number>();
-  readonly #reader: Reader;
+  readonly #reader: LineSource;
 
-  constructor(reader: Reader, lineDefined: number) {
+  constructor(reader: LineSource, lineDefined: number) {
     this.#reader = reader;
     this.lineDefined = lineDefined;
   }
 
   /** The index of the next instruction. */
-  get next(): number {
+  get nextPc(): number {
     return this.instructions.length;
   }
 
   emit(instruction: number): number {
-    const { next } = this;
-    if (this.#pending !== NO_JUMPS) {
-      this.#patchTo(this.#pending, next);
-      this.#pending = NO_JUMPS;
+    const { nextPc } = this;
+    if (this.#pendingJumps !== NO_JUMPS) {
+      this.#patchTo(this.#pendingJumps, nextPc);
+      this.#pendingJumps = NO_JUMPS;
     }
     this.instructions.push(instruction);
     this.lines.push(this.#reader.lastLine);
-    return next;
+    return nextPc;
   }
 
   /** Emits an instruction with three operands. */
-  code(opcode: number, a: number, b: number, c: number): number {
+  emitABC(opcode: number, a: number, b: number, c: number): number {
     return this.emit(encodeABC(opcode, a, b, c));
   }
 
   /** Removes the last instruction. */
-  retract(): void {
+  removeLastInstruction(): void {
     this.instructions.pop();
     this.lines.pop();
   }
@@ -123,11 +123,11 @@ export class FunctionCode {
 
   /** Changes the line of the last instruction. */
   setLine(line: number): void {
-    this.lines[this.next - 1] = line;
+    this.lines[this.nextPc - 1] = line;
   }
 
   /** Emits the instruction that loads a constant. */
-  load(register: number, constant: number): void {
+  emitLoadConstant(register: number, constant: number): void {
     this.emit(encodeABx(OPCODE.LOADK, register, constant));
   }
 
@@ -135,21 +135,21 @@ export class FunctionCode {
    * Sets registers to nil (luaK_nil). Emits nothing at the start of a function, and merges adjacent ranges into one
    * LOADNIL.
    */
-  clear(from: number, count: number): void {
-    if (this.next > this.#lastTarget) {
-      if (this.next === 0) {
-        if (from >= this.scope.length) return;
-      } else if (this.#widenClear(from, from + count - 1)) return;
+  emitLoadNil(from: number, count: number): void {
+    if (this.nextPc > this.#lastTarget) {
+      if (this.nextPc === 0) {
+        if (from >= this.activeLocals.length) return;
+      } else if (this.#mergeLoadNil(from, from + count - 1)) return;
     }
-    this.code(OPCODE.LOADNIL, from, from + count - 1, 0);
+    this.emitABC(OPCODE.LOADNIL, from, from + count - 1, 0);
   }
 
-  #widenClear(from: number, to: number): boolean {
-    const previous = this.instructions[this.next - 1] as number;
+  #mergeLoadNil(from: number, to: number): boolean {
+    const previous = this.instructions[this.nextPc - 1] as number;
     if (opOf(previous) !== OPCODE.LOADNIL) return false;
     const end = argB(previous);
     if (from < argA(previous) || from > end + 1) return false;
-    if (to > end) this.setB(this.next - 1, to);
+    if (to > end) this.setB(this.nextPc - 1, to);
     return true;
   }
 
@@ -167,31 +167,31 @@ export class FunctionCode {
   }
 
   /** Ensures that the function has `count` registers beyond those in use (luaK_checkstack). */
-  needRegisters(count: number): void {
-    this.registers = Math.max(this.registers, this.free + count);
+  ensureRegisters(count: number): void {
+    this.registerCount = Math.max(this.registerCount, this.firstFreeRegister + count);
   }
 
-  reserve(count: number): void {
-    this.needRegisters(count);
-    this.free += count;
+  reserveRegisters(count: number): void {
+    this.ensureRegisters(count);
+    this.firstFreeRegister += count;
   }
 
   /** Frees the register of an operand, unless it is a constant or a local variable. */
-  release(operand: number): void {
-    if (operand < 0x100 && operand >= this.scope.length) this.free--;
+  freeRegister(operand: number): void {
+    if (operand < 0x100 && operand >= this.activeLocals.length) this.firstFreeRegister--;
   }
 
   /**
    * Emits a jump (luaK_jump). Pending jumps to this instruction are chained to it, so they go straight to its target.
    */
-  jump(): Jumps {
-    const held = this.#pending;
-    this.#pending = NO_JUMPS;
-    return this.join(this.emit(withOffset(OPCODE.JMP, END_OF_LIST)), held);
+  emitJump(): JumpList {
+    const held = this.#pendingJumps;
+    this.#pendingJumps = NO_JUMPS;
+    return this.concatJumps(this.emit(withOffset(OPCODE.JMP, END_OF_LIST)), held);
   }
 
   /** The next jump in a jump list. */
-  #nextJump(jump: number): Jumps {
+  #nextJump(jump: number): JumpList {
     const offset = argSBx(this.instructions[jump] as number);
     return offset === END_OF_LIST ? NO_JUMPS : jump + 1 + offset;
   }
@@ -201,7 +201,7 @@ export class FunctionCode {
   }
 
   /** Concatenates two jump lists (luaK_concat). */
-  join(some: Jumps, others: Jumps): Jumps {
+  concatJumps(some: JumpList, others: JumpList): JumpList {
     if (some === NO_JUMPS) return others;
     if (others === NO_JUMPS) return some;
     let last = some;
@@ -211,24 +211,24 @@ export class FunctionCode {
   }
 
   /** Marks the next instruction as the target of a jump, and returns its index. */
-  label(): number {
-    this.#lastTarget = this.next;
-    return this.next;
+  markLabel(): number {
+    this.#lastTarget = this.nextPc;
+    return this.nextPc;
   }
 
   /** Patches a jump list to target the next instruction (luaK_patchtohere). */
-  land(jumps: Jumps): void {
-    this.label();
-    this.#pending = this.join(this.#pending, jumps);
+  patchToHere(jumps: JumpList): void {
+    this.markLabel();
+    this.#pendingJumps = this.concatJumps(this.#pendingJumps, jumps);
   }
 
   /** Patches a jump list to target the given instruction (luaK_patchlist). */
-  send(jumps: Jumps, target: number): void {
-    if (target === this.next) this.land(jumps);
+  patchList(jumps: JumpList, target: number): void {
+    if (target === this.nextPc) this.patchToHere(jumps);
     else this.#patchTo(jumps, target);
   }
 
-  #patchTo(jumps: Jumps, target: number): void {
+  #patchTo(jumps: JumpList, target: number): void {
     for (let jump = jumps, next = jumps; jump !== NO_JUMPS; jump = next) {
       next = this.#nextJump(jump);
       this.setTestRegister(jump, NO_REGISTER);
@@ -237,30 +237,30 @@ export class FunctionCode {
   }
 
   /**
-   * Patches each jump in a list to one of two targets. Jumps whose test stores a value in `register` go to `test`, and
+   * Patches each jump in a list to one of two targets. Jumps whose test stores a value in `register` go to `valueTarget`, and
    * all others go to `plain`.
    */
-  direct(jumps: Jumps, { test, plain, register }: JumpTargets): void {
+  patchToTargets(jumps: JumpList, { valueTarget, plain, register }: JumpTargets): void {
     for (let jump = jumps, next = jumps; jump !== NO_JUMPS; jump = next) {
       next = this.#nextJump(jump);
-      this.#setTarget(jump, this.setTestRegister(jump, register) ? test : plain);
+      this.#setTarget(jump, this.setTestRegister(jump, register) ? valueTarget : plain);
     }
   }
 
   /** The pc of the test that controls a jump, or of the jump itself if it is unconditional (getjumpcontrol). */
-  control(jump: number): number {
+  jumpControlPc(jump: number): number {
     return jump >= 1 && isTest(this.instructions[jump - 1] as number) ? jump - 1 : jump;
   }
 
   /** Whether any jump in the list doesn't store a value, so that a boolean must be loaded (need_value). */
-  needsValue(jumps: Jumps): boolean {
+  needsValue(jumps: JumpList): boolean {
     for (let jump = jumps; jump !== NO_JUMPS; jump = this.#nextJump(jump))
-      if (opOf(this.instructions[this.control(jump)] as number) !== OPCODE.TESTSET) return true;
+      if (opOf(this.instructions[this.jumpControlPc(jump)] as number) !== OPCODE.TESTSET) return true;
     return false;
   }
 
   /** Turns every TESTSET in a jump list into a TEST (removevalues). */
-  forgetValues(jumps: Jumps): void {
+  removeValues(jumps: JumpList): void {
     for (let jump = jumps; jump !== NO_JUMPS; jump = this.#nextJump(jump))
       this.setTestRegister(jump, NO_REGISTER);
   }
@@ -270,7 +270,7 @@ export class FunctionCode {
    * there is no TESTSET.
    */
   setTestRegister(jump: number, register: number): boolean {
-    const at = this.control(jump);
+    const at = this.jumpControlPc(jump);
     const test = this.instructions[at] as number;
     if (opOf(test) !== OPCODE.TESTSET) return false;
     const isMoved = register !== NO_REGISTER && register !== argB(test);

@@ -46,7 +46,7 @@ export const OPCODE = {
 } as const;
 
 const [A, BX, C, B] = [6, 14, 14, 23] as const;
-const NO_OFFSET = 0x1ffff;
+const SBX_BIAS = 0x1ffff;
 
 /** Encodes an iABC instruction. */
 export function encodeABC(opcode: number, a: number, b: number, c: number): number {
@@ -76,10 +76,10 @@ export function withC(instruction: number, c: number): number {
 
 /** Returns the instruction with its jump offset (sBx) replaced. */
 export function withOffset(instruction: number, offset: number): number {
-  return (instruction & ((1 << BX) - 1)) | ((offset + NO_OFFSET) << BX);
+  return (instruction & ((1 << BX) - 1)) | ((offset + SBX_BIAS) << BX);
 }
 
-const TESTS = new Set<number>([
+const TEST_OPCODES = new Set<number>([
   OPCODE.EQ,
   OPCODE.LT,
   OPCODE.LE,
@@ -90,5 +90,5 @@ const TESTS = new Set<number>([
 
 /** Whether an instruction is a test, which decides whether the next one, a jump, is executed. */
 export function isTest(instruction: number): boolean {
-  return TESTS.has(opOf(instruction));
+  return TEST_OPCODES.has(opOf(instruction));
 }

@@ -1,17 +1,17 @@
 /**
  * Tracks the blocks and local variables of one function: resolves names, ends variables with their block, and collects
- * the jumps of `break` statements.
+ * the jumps of `emitBreak` statements.
  */
 import { Expression } from './expression.ts';
-import { FunctionCode, type Jumps, type Local, NO_JUMPS, type Reader } from './function-code.ts';
+import { FunctionCode, type JumpList, type LineSource, type Local, NO_JUMPS } from './function-code.ts';
 import { OPCODE } from './instruction.ts';
 
 interface Block {
   readonly parent: Block | undefined;
   readonly isLoop: boolean;
   /** How many local variables were in scope before the block. */
-  readonly outer: number;
-  breaks: Jumps;
+  readonly outerLocalCount: number;
+  breaks: JumpList;
   /** Whether a closure has captured one of the block's local variables. */
   isCaptured: boolean;
 }
@@ -21,107 +21,107 @@ export class Scope {
   readonly parent: Scope | undefined;
   #block: Block | undefined;
   /** Number of declared locals that have come into scope so far. */
-  #opened = 0;
+  #activatedCount = 0;
 
-  constructor(reader: Reader, lineDefined: number, parent?: Scope) {
+  constructor(reader: LineSource, lineDefined: number, parent?: Scope) {
     this.parent = parent;
     this.code = new FunctionCode(reader, lineDefined);
   }
 
-  /** Declares a local variable. It isn't visible until `open` is called. */
+  /** Declares a local variable. It isn't visible until `activateLocals` is called. */
   declare(name: string): void {
     this.code.locals.push({ name, start: 0, end: 0 });
   }
 
   /** Brings the next `count` declared variables into scope (adjustlocalvars). */
-  open(count: number): void {
-    const { locals, next, scope } = this.code;
+  activateLocals(count: number): void {
+    const { locals, nextPc, activeLocals } = this.code;
     for (let i = 0; i < count; i++) {
-      const local = locals[this.#opened++] as Local;
-      local.start = next;
-      scope.push(local);
+      const local = locals[this.#activatedCount++] as Local;
+      local.start = nextPc;
+      activeLocals.push(local);
     }
   }
 
   /** Takes local variables out of scope until `count` remain (removevars). */
-  close(count: number): void {
-    const { next, scope } = this.code;
-    while (scope.length > count) (scope.pop() as Local).end = next;
+  removeLocals(count: number): void {
+    const { nextPc, activeLocals } = this.code;
+    while (activeLocals.length > count) (activeLocals.pop() as Local).end = nextPc;
   }
 
-  enter(kind: 'loop' | 'block'): void {
-    const outer = this.code.scope.length;
+  enterBlock(kind: 'loop' | 'block'): void {
+    const outerLocalCount = this.code.activeLocals.length;
     this.#block = {
       parent: this.#block,
       isLoop: kind === 'loop',
-      outer,
+      outerLocalCount,
       breaks: NO_JUMPS,
       isCaptured: false,
     };
   }
 
-  leave(): void {
+  leaveBlock(): void {
     const { code } = this;
     const block = this.#block as Block;
     this.#block = block.parent;
-    this.close(block.outer);
-    if (block.isCaptured) code.code(OPCODE.CLOSE, block.outer, 0, 0);
-    code.free = code.scope.length;
-    code.land(block.breaks);
+    this.removeLocals(block.outerLocalCount);
+    if (block.isCaptured) code.emitABC(OPCODE.CLOSE, block.outerLocalCount, 0, 0);
+    code.firstFreeRegister = code.activeLocals.length;
+    code.patchToHere(block.breaks);
   }
 
   get isCaptured(): boolean {
     return (this.#block as Block).isCaptured;
   }
 
-  break(): void {
+  emitBreak(): void {
     let block = this.#block as Block;
     let isCaptured = false;
     for (; !block.isLoop; block = block.parent as Block) isCaptured ||= block.isCaptured;
-    if (isCaptured) this.code.code(OPCODE.CLOSE, block.outer, 0, 0);
-    block.breaks = this.code.join(block.breaks, this.code.jump());
+    if (isCaptured) this.code.emitABC(OPCODE.CLOSE, block.outerLocalCount, 0, 0);
+    block.breaks = this.code.concatJumps(block.breaks, this.code.emitJump());
   }
 
   /** Resolves a name to a local, an upvalue or a global. */
-  variable(name: string): Expression {
-    const register = this.#register(name);
+  resolveVariable(name: string): Expression {
+    const register = this.#findRegister(name);
     if (register >= 0) return new Expression('local', register);
-    const upvalue = this.#captured(name);
+    const upvalue = this.#resolveUpvalue(name);
     return upvalue >= 0
       ? new Expression('upvalue', upvalue)
       : new Expression('global', this.code.constant(name));
   }
 
   /** The register of a local variable, or −1 if there is none. */
-  #register(name: string): number {
-    const { scope } = this.code;
-    let register = scope.length - 1;
-    while (register >= 0 && scope[register]?.name !== name) register--;
+  #findRegister(name: string): number {
+    const { activeLocals } = this.code;
+    let register = activeLocals.length - 1;
+    while (register >= 0 && activeLocals[register]?.name !== name) register--;
     return register;
   }
 
   /** Captures a variable of an enclosing function and returns its upvalue index, or −1 if there is no such variable. */
-  #captured(name: string): number {
+  #resolveUpvalue(name: string): number {
     const { parent } = this;
     if (parent === undefined) return -1;
-    const register = parent.#register(name);
+    const register = parent.#findRegister(name);
     if (register >= 0) {
-      parent.#capture(register);
-      return this.#upvalue(name, 'register', register);
+      parent.#markCaptured(register);
+      return this.#addUpvalue(name, 'register', register);
     }
-    const outer = parent.#captured(name);
-    return outer < 0 ? -1 : this.#upvalue(name, 'upvalue', outer);
+    const outer = parent.#resolveUpvalue(name);
+    return outer < 0 ? -1 : this.#addUpvalue(name, 'upvalue', outer);
   }
 
-  #upvalue(name: string, from: 'register' | 'upvalue', index: number): number {
+  #addUpvalue(name: string, from: 'register' | 'upvalue', index: number): number {
     const { upvalues } = this.code;
     const known = upvalues.findIndex((upvalue) => upvalue.from === from && upvalue.index === index);
     return known >= 0 ? known : upvalues.push({ name, from, index }) - 1;
   }
 
-  #capture(register: number): void {
+  #markCaptured(register: number): void {
     let block = this.#block;
-    while (block !== undefined && block.outer > register) block = block.parent;
+    while (block !== undefined && block.outerLocalCount > register) block = block.parent;
     if (block !== undefined) block.isCaptured = true;
   }
 }

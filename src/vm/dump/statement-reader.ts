@@ -3,18 +3,18 @@
  * source, so nothing here checks for errors.
  */
 import type { Lexer } from '../code/lexer.ts';
-import { BLOCK_END, SYMBOL, TOKEN } from '../code/token.ts';
+import { BLOCK_END_TOKENS, SYMBOL, TOKEN } from '../code/token.ts';
 import {
   ALL_RESULTS,
   Expression,
+  setOneResult,
   setResults,
-  store,
-  takeOne,
+  storeVariable,
   toAnyRegister,
   toNextRegister,
 } from './expression.ts';
 import { ExpressionReader } from './expression-reader.ts';
-import { type FunctionCode, type Jumps, NO_JUMPS } from './function-code.ts';
+import { type FunctionCode, type JumpList, NO_JUMPS } from './function-code.ts';
 import { encodeABx, OPCODE, withOffset, withOpcode } from './instruction.ts';
 import { continueIfTrue } from './operator.ts';
 import type { Scope } from './scope.ts';
@@ -31,21 +31,24 @@ class StatementReader {
   readonly #tokens: TokenReader;
   readonly #expressions: ExpressionReader;
   /** Maps each statement keyword to the parser for the rest of that statement. */
-  readonly #statementsByToken = new Map<number, (line: number) => void>([
-    [TOKEN.IF, () => this.#if()],
-    [TOKEN.WHILE, () => this.#while()],
-    [TOKEN.DO, () => this.#do()],
-    [TOKEN.FOR, (line) => this.#for(line)],
-    [TOKEN.REPEAT, () => this.#repeat()],
-    [TOKEN.FUNCTION, (line) => this.#function(line)],
-    [TOKEN.LOCAL, () => (this.#tokens.skip(TOKEN.FUNCTION) ? this.#localFunction() : this.#local())],
-    [TOKEN.RETURN, () => this.#return()],
-    [TOKEN.BREAK, () => this.#scope.break()],
+  readonly #parserByToken = new Map<number, (line: number) => void>([
+    [TOKEN.IF, () => this.#parseIf()],
+    [TOKEN.WHILE, () => this.#parseWhile()],
+    [TOKEN.DO, () => this.#parseDo()],
+    [TOKEN.FOR, (line) => this.#parseFor(line)],
+    [TOKEN.REPEAT, () => this.#parseRepeat()],
+    [TOKEN.FUNCTION, (line) => this.#parseFunction(line)],
+    [
+      TOKEN.LOCAL,
+      () => (this.#tokens.skip(TOKEN.FUNCTION) ? this.#parseLocalFunction() : this.#parseLocal()),
+    ],
+    [TOKEN.RETURN, () => this.#parseReturn()],
+    [TOKEN.BREAK, () => this.#scope.emitBreak()],
   ]);
 
   constructor(tokens: TokenReader) {
     this.#tokens = tokens;
-    this.#expressions = new ExpressionReader(tokens, () => this.#statements());
+    this.#expressions = new ExpressionReader(tokens, () => this.#parseStatements());
   }
 
   get #scope(): Scope {
@@ -57,31 +60,31 @@ class StatementReader {
   }
 
   readChunk(): readonly FunctionCode[] {
-    this.#statements();
-    this.#expressions.end();
+    this.#parseStatements();
+    this.#expressions.closeFunction();
     return this.#expressions.functions;
   }
 
-  #statements(): void {
+  #parseStatements(): void {
     const tokens = this.#tokens;
-    while (!BLOCK_END.has(tokens.kind)) {
-      this.#statement();
+    while (!BLOCK_END_TOKENS.has(tokens.kind)) {
+      this.#parseStatement();
       tokens.skip(SEMICOLON);
       const code = this.#code;
-      code.free = code.scope.length;
+      code.firstFreeRegister = code.activeLocals.length;
     }
   }
 
-  #block(): void {
-    this.#scope.enter('block');
-    this.#statements();
-    this.#scope.leave();
+  #parseBlock(): void {
+    this.#scope.enterBlock('block');
+    this.#parseStatements();
+    this.#scope.leaveBlock();
   }
 
-  #statement(): void {
+  #parseStatement(): void {
     const { kind, line } = this.#tokens;
-    const read = this.#statementsByToken.get(kind);
-    if (read === undefined) this.#assignmentOrCall();
+    const read = this.#parserByToken.get(kind);
+    if (read === undefined) this.#parseAssignmentOrCall();
     else {
       this.#tokens.next();
       read(line);
@@ -89,129 +92,129 @@ class StatementReader {
   }
 
   /** Parses a condition. Returns the jumps that are taken if it is false. */
-  #condition(): Jumps {
-    const e = this.#expressions.read();
+  #parseCondition(): JumpList {
+    const e = this.#expressions.parseExpression();
     if (e.kind === 'nil') e.kind = 'false';
     continueIfTrue(this.#code, e);
     return e.whenFalse;
   }
 
-  #do(): void {
-    this.#block();
+  #parseDo(): void {
+    this.#parseBlock();
     this.#tokens.expect(TOKEN.END);
   }
 
-  #if(): void {
+  #parseIf(): void {
     const tokens = this.#tokens;
     let ends = NO_JUMPS;
-    let otherwise = this.#thenBlock();
+    let otherwise = this.#parseThenBlock();
     // Emit the jump before consuming the keyword, because it must get the previous token's line.
-    for (; tokens.kind === TOKEN.ELSEIF; otherwise = this.#thenBlock()) {
-      ends = this.#code.join(ends, this.#code.jump());
-      this.#code.land(otherwise);
+    for (; tokens.kind === TOKEN.ELSEIF; otherwise = this.#parseThenBlock()) {
+      ends = this.#code.concatJumps(ends, this.#code.emitJump());
+      this.#code.patchToHere(otherwise);
       tokens.next();
     }
     if (tokens.kind === TOKEN.ELSE) {
-      ends = this.#code.join(ends, this.#code.jump());
-      this.#code.land(otherwise);
+      ends = this.#code.concatJumps(ends, this.#code.emitJump());
+      this.#code.patchToHere(otherwise);
       otherwise = NO_JUMPS;
       tokens.next();
-      this.#block();
+      this.#parseBlock();
     }
-    this.#code.land(this.#code.join(ends, otherwise));
+    this.#code.patchToHere(this.#code.concatJumps(ends, otherwise));
     tokens.expect(TOKEN.END);
   }
 
   /** Parses a condition, `then` and a block. Returns the jumps that are taken if the condition is false. */
-  #thenBlock(): Jumps {
-    const otherwise = this.#condition();
+  #parseThenBlock(): JumpList {
+    const otherwise = this.#parseCondition();
     this.#tokens.expect(TOKEN.THEN);
-    this.#block();
+    this.#parseBlock();
     return otherwise;
   }
 
-  #while(): void {
+  #parseWhile(): void {
     const code = this.#code;
-    const start = code.label();
-    const exit = this.#condition();
-    this.#scope.enter('loop');
+    const start = code.markLabel();
+    const exit = this.#parseCondition();
+    this.#scope.enterBlock('loop');
     this.#tokens.expect(TOKEN.DO);
-    this.#block();
-    code.send(code.jump(), start);
+    this.#parseBlock();
+    code.patchList(code.emitJump(), start);
     this.#tokens.expect(TOKEN.END);
-    this.#scope.leave();
-    code.land(exit);
+    this.#scope.leaveBlock();
+    code.patchToHere(exit);
   }
 
   /** Parses `repeat … until`, whose condition can see the block's local variables. */
-  #repeat(): void {
+  #parseRepeat(): void {
     const code = this.#code;
     const scope = this.#scope;
-    const start = code.label();
-    scope.enter('loop');
-    scope.enter('block');
-    this.#statements();
+    const start = code.markLabel();
+    scope.enterBlock('loop');
+    scope.enterBlock('block');
+    this.#parseStatements();
     this.#tokens.expect(TOKEN.UNTIL);
-    const again = this.#condition();
+    const again = this.#parseCondition();
     if (scope.isCaptured) {
-      scope.break();
-      code.land(again);
-      scope.leave();
-      code.send(code.jump(), start);
+      scope.emitBreak();
+      code.patchToHere(again);
+      scope.leaveBlock();
+      code.patchList(code.emitJump(), start);
     } else {
-      scope.leave();
-      code.send(again, start);
+      scope.leaveBlock();
+      code.patchList(again, start);
     }
-    scope.leave();
+    scope.leaveBlock();
   }
 
-  #for(line: number): void {
+  #parseFor(line: number): void {
     const tokens = this.#tokens;
-    this.#scope.enter('loop');
+    this.#scope.enterBlock('loop');
     const name = tokens.takeName();
-    if (tokens.kind === EQUALS) this.#numericFor(name, line);
-    else this.#genericFor(name);
+    if (tokens.kind === EQUALS) this.#parseNumericFor(name, line);
+    else this.#parseGenericFor(name);
     tokens.expect(TOKEN.END);
-    this.#scope.leave();
+    this.#scope.leaveBlock();
   }
 
-  #numericFor(name: string, line: number): void {
+  #parseNumericFor(name: string, line: number): void {
     const code = this.#code;
-    const base = code.free;
+    const base = code.firstFreeRegister;
     for (const each of ['(for index)', '(for limit)', '(for step)', name]) this.#scope.declare(each);
     this.#tokens.next();
-    toNextRegister(code, this.#expressions.read());
+    toNextRegister(code, this.#expressions.parseExpression());
     this.#tokens.expect(COMMA);
-    toNextRegister(code, this.#expressions.read());
-    if (this.#tokens.skip(COMMA)) toNextRegister(code, this.#expressions.read());
+    toNextRegister(code, this.#expressions.parseExpression());
+    if (this.#tokens.skip(COMMA)) toNextRegister(code, this.#expressions.parseExpression());
     else {
-      code.load(code.free, code.constant(1));
-      code.reserve(1);
+      code.emitLoadConstant(code.firstFreeRegister, code.constant(1));
+      code.reserveRegisters(1);
     }
     const begin = () => code.emit(withOffset(encodeABx(OPCODE.FORPREP, base, 0), -1));
-    this.#forBody(1, begin, () => {
+    this.#parseForBody(1, begin, () => {
       const loop = code.emit(withOffset(encodeABx(OPCODE.FORLOOP, base, 0), -1));
       code.setLine(line);
       return loop;
     });
   }
 
-  #genericFor(name: string): void {
+  #parseGenericFor(name: string): void {
     const code = this.#code;
-    const base = code.free;
+    const base = code.firstFreeRegister;
     const names = [name];
     while (this.#tokens.skip(COMMA)) names.push(this.#tokens.takeName());
     for (const each of ['(for generator)', '(for state)', '(for control)', ...names])
       this.#scope.declare(each);
     this.#tokens.expect(TOKEN.IN);
     const { line } = this.#tokens;
-    this.#adjustValues(3, this.#expressions.list());
-    code.needRegisters(3);
-    const begin = () => code.jump();
-    this.#forBody(names.length, begin, () => {
-      code.code(OPCODE.TFORLOOP, base, 0, names.length);
+    this.#adjustValues(3, this.#expressions.parseList());
+    code.ensureRegisters(3);
+    const begin = () => code.emitJump();
+    this.#parseForBody(names.length, begin, () => {
+      code.emitABC(OPCODE.TFORLOOP, base, 0, names.length);
       code.setLine(line);
-      return code.jump();
+      return code.emitJump();
     });
   }
 
@@ -219,46 +222,46 @@ class StatementReader {
    * Parses a `for` body. `begin` emits the initial jump to the loop test, and `repeat` emits the test, which jumps back
    * to the body.
    */
-  #forBody(variables: number, begin: () => Jumps, repeat: () => Jumps): void {
+  #parseForBody(variables: number, begin: () => JumpList, repeat: () => JumpList): void {
     const code = this.#code;
     const scope = this.#scope;
-    scope.open(3);
+    scope.activateLocals(3);
     this.#tokens.expect(TOKEN.DO);
     const start = begin();
-    const body = code.next;
-    scope.enter('block');
-    scope.open(variables);
-    code.reserve(variables);
-    this.#block();
-    scope.leave();
-    code.land(start);
-    code.send(repeat(), body);
+    const body = code.nextPc;
+    scope.enterBlock('block');
+    scope.activateLocals(variables);
+    code.reserveRegisters(variables);
+    this.#parseBlock();
+    scope.leaveBlock();
+    code.patchToHere(start);
+    code.patchList(repeat(), body);
   }
 
-  #function(line: number): void {
+  #parseFunction(line: number): void {
     const tokens = this.#tokens;
     const expressions = this.#expressions;
-    const target = this.#scope.variable(tokens.takeName());
-    while (tokens.kind === DOT) expressions.field(target);
+    const target = this.#scope.resolveVariable(tokens.takeName());
+    while (tokens.kind === DOT) expressions.parseField(target);
     const isMethod = tokens.kind === COLON;
-    if (isMethod) expressions.field(target);
-    store(this.#code, target, expressions.function(isMethod ? 'method' : 'plain', line));
+    if (isMethod) expressions.parseField(target);
+    storeVariable(this.#code, target, expressions.parseFunctionBody(isMethod ? 'method' : 'plain', line));
     this.#code.setLine(line);
   }
 
-  #localFunction(): void {
+  #parseLocalFunction(): void {
     const code = this.#code;
     this.#scope.declare(this.#tokens.takeName());
-    const variable = new Expression('local', code.free);
-    code.reserve(1);
-    this.#scope.open(1);
-    const body = this.#expressions.function('plain', this.#tokens.line);
-    store(code, variable, body);
-    const local = code.scope.at(-1);
-    if (local !== undefined) local.start = code.next;
+    const variable = new Expression('local', code.firstFreeRegister);
+    code.reserveRegisters(1);
+    this.#scope.activateLocals(1);
+    const body = this.#expressions.parseFunctionBody('plain', this.#tokens.line);
+    storeVariable(code, variable, body);
+    const local = code.activeLocals.at(-1);
+    if (local !== undefined) local.start = code.nextPc;
   }
 
-  #local(): void {
+  #parseLocal(): void {
     const tokens = this.#tokens;
     let count = 0;
     do {
@@ -266,88 +269,89 @@ class StatementReader {
       count++;
     } while (tokens.skip(COMMA));
     const nothing = { last: undefined, count: 0 };
-    this.#adjustValues(count, tokens.skip(EQUALS) ? this.#expressions.list() : nothing);
-    this.#scope.open(count);
+    this.#adjustValues(count, tokens.skip(EQUALS) ? this.#expressions.parseList() : nothing);
+    this.#scope.activateLocals(count);
   }
 
   /** Adjusts a value list to `wanted` values in consecutive registers (adjust_assign). */
   #adjustValues(wanted: number, { last, count }: { last: Expression | undefined; count: number }): void {
     const code = this.#code;
     const missing = wanted - count;
-    if (last?.givesMany) {
+    if (last?.hasMultipleResults) {
       const results = Math.max(0, missing + 1);
       setResults(code, last, results);
-      if (results > 1) code.reserve(results - 1);
+      if (results > 1) code.reserveRegisters(results - 1);
       return;
     }
     if (last !== undefined) toNextRegister(code, last);
     if (missing <= 0) return;
-    const from = code.free;
-    code.reserve(missing);
-    code.clear(from, missing);
+    const from = code.firstFreeRegister;
+    code.reserveRegisters(missing);
+    code.emitLoadNil(from, missing);
   }
 
-  #return(): void {
+  #parseReturn(): void {
     const code = this.#code;
-    if (BLOCK_END.has(this.#tokens.kind) || this.#tokens.kind === SEMICOLON) {
-      code.code(OPCODE.RETURN, 0, 1, 0);
+    if (BLOCK_END_TOKENS.has(this.#tokens.kind) || this.#tokens.kind === SEMICOLON) {
+      code.emitABC(OPCODE.RETURN, 0, 1, 0);
       return;
     }
-    const { last, count } = this.#expressions.list();
-    if (last.givesMany) {
+    const { last, count } = this.#expressions.parseList();
+    if (last.hasMultipleResults) {
       setResults(code, last, ALL_RESULTS);
       if (last.kind === 'call' && count === 1)
-        code.instructions[last.at] = withOpcode(code.instructions[last.at] as number, OPCODE.TAILCALL);
-      code.code(OPCODE.RETURN, code.scope.length, 0, 0);
-    } else if (count === 1) code.code(OPCODE.RETURN, toAnyRegister(code, last), 2, 0);
+        code.instructions[last.info] = withOpcode(code.instructions[last.info] as number, OPCODE.TAILCALL);
+      code.emitABC(OPCODE.RETURN, code.activeLocals.length, 0, 0);
+    } else if (count === 1) code.emitABC(OPCODE.RETURN, toAnyRegister(code, last), 2, 0);
     else {
       toNextRegister(code, last);
-      code.code(OPCODE.RETURN, code.scope.length, count + 1, 0);
+      code.emitABC(OPCODE.RETURN, code.activeLocals.length, count + 1, 0);
     }
   }
 
-  #assignmentOrCall(): void {
+  #parseAssignmentOrCall(): void {
     const code = this.#code;
-    const first = this.#expressions.suffixed();
+    const first = this.#expressions.parseSuffixed();
     if (first.kind === 'call') {
-      code.setC(first.at, 1);
+      code.setC(first.info, 1);
       return;
     }
     const targets = [first];
     while (this.#tokens.skip(COMMA)) {
-      const target = this.#expressions.suffixed();
-      if (target.kind === 'local') this.#resolveConflict(target.at, targets);
+      const target = this.#expressions.parseSuffixed();
+      if (target.kind === 'local') this.#resolveConflict(target.info, targets);
       targets.push(target);
     }
     this.#tokens.expect(EQUALS);
-    this.#assign(targets, this.#expressions.list());
+    this.#assign(targets, this.#expressions.parseList());
   }
 
   /** Assigns values to targets, from the last to the first. */
   #assign(targets: Expression[], { last, count }: { last: Expression; count: number }): void {
     const code = this.#code;
     if (count === targets.length) {
-      takeOne(code, last);
-      store(code, targets.pop() as Expression, last);
+      setOneResult(code, last);
+      storeVariable(code, targets.pop() as Expression, last);
     } else {
       this.#adjustValues(targets.length, { last, count });
-      if (count > targets.length) code.free -= count - targets.length;
+      if (count > targets.length) code.firstFreeRegister -= count - targets.length;
     }
-    for (const target of targets.reverse()) store(code, target, new Expression('register', code.free - 1));
+    for (const target of targets.reverse())
+      storeVariable(code, target, new Expression('register', code.firstFreeRegister - 1));
   }
 
   /** Copies a local that is being assigned, if an earlier target uses it as its table or key (check_conflict). */
   #resolveConflict(register: number, targets: readonly Expression[]): void {
     const code = this.#code;
     const held = targets.filter(
-      ({ kind, at, key }) => kind === 'indexed' && (at === register || key === register),
+      ({ kind, info, key }) => kind === 'indexed' && (info === register || key === register),
     );
     if (held.length === 0) return;
     for (const target of held) {
-      if (target.at === register) target.at = code.free;
-      if (target.key === register) target.key = code.free;
+      if (target.info === register) target.info = code.firstFreeRegister;
+      if (target.key === register) target.key = code.firstFreeRegister;
     }
-    code.code(OPCODE.MOVE, code.free, register, 0);
-    code.reserve(1);
+    code.emitABC(OPCODE.MOVE, code.firstFreeRegister, register, 0);
+    code.reserveRegisters(1);
   }
 }

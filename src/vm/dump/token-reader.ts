@@ -1,39 +1,39 @@
 /** A token stream with one token of lookahead. */
 import type { Lexer } from '../code/lexer.ts';
 import { TOKEN } from '../code/token.ts';
-import type { Reader } from './function-code.ts';
+import type { LineSource } from './function-code.ts';
 
-export class TokenReader implements Reader {
-  readonly #source: Lexer;
+export class TokenReader implements LineSource {
+  readonly #lexer: Lexer;
   /** The current token's type and value. */
   kind = 0;
   text = '';
   number = 0;
   /** The type of the lookahead token, or 0 if it hasn't been read. */
-  #ahead = 0;
+  #lookaheadKind = 0;
   lastLine = 1;
 
   constructor(source: Lexer) {
-    this.#source = source;
+    this.#lexer = source;
     this.next();
   }
 
   /** The lexer's line, which may be ahead of the current token. */
   get line(): number {
-    return this.#source.line;
+    return this.#lexer.line;
   }
 
   /** Peeks at the type of the next token. */
-  get following(): number {
-    if (this.#ahead === 0) this.#ahead = this.#source.read();
-    return this.#ahead;
+  get nextKind(): number {
+    if (this.#lookaheadKind === 0) this.#lookaheadKind = this.#lexer.read();
+    return this.#lookaheadKind;
   }
 
   next(): void {
-    const source = this.#source;
+    const source = this.#lexer;
     this.lastLine = source.line;
-    this.kind = this.#ahead === 0 ? source.read() : this.#ahead;
-    this.#ahead = 0;
+    this.kind = this.#lookaheadKind === 0 ? source.read() : this.#lookaheadKind;
+    this.#lookaheadKind = 0;
     this.text = source.text;
     this.number = source.number;
   }

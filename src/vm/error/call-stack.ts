@@ -25,31 +25,31 @@ interface CallLocation {
 type Level<Site> = Site | undefined;
 
 /** The JS methods through which builtins call Lua values. Each such frame stands for a builtin's stack level. */
-const BUILTIN_CALLS = new Set(['fromBuiltin', 'pairFromBuiltin', 'generatorFromBuiltin', 'guarded']);
+const BUILTIN_FRAME_NAMES = new Set(['fromBuiltin', 'pairFromBuiltin', 'generatorFromBuiltin', 'guarded']);
 /**
  * The names of the JS methods that call an `xpcall` handler. While the handler runs, Lua expects the calls that failed
  * to still be on the stack below it.
  */
-const HANDLER_CALLS = new Set(['asHandler', 'generatorAsHandler']);
+const HANDLER_FRAME_NAMES = new Set(['asHandler', 'generatorAsHandler']);
 /**
  * The name of the JS function that creates the errors for failed Lua operations. An error created anywhere else was
  * raised by a builtin, and that builtin takes up one level of the Lua stack.
  */
 const ERROR_FACTORY_NAME = 'errorAt';
 /** The JS methods that execute a trampolined tail call, after the calling function has returned. */
-const LATE_TAIL_CALLS = new Set(['finish', 'restarted']);
+const TRAMPOLINE_FRAME_NAMES = new Set(['finish', 'restarted']);
 /** The name of the interpreter's main function. */
-const INTERPRETER = 'interpret';
+const INTERPRETER_FRAME_NAME = 'interpret';
 /** The JS methods at the bottom of a Lua call stack. Frames beyond them belong to the host or another coroutine. */
-const STACK_BOTTOM_CALLS = new Set(['fromOutside', 'advance']);
+const STACK_BOTTOM_FRAME_NAMES = new Set(['fromOutside', 'advance']);
 /**
  * The JS method that runs a generator as part of its caller's Lua stack. It calls `advance`, which in this case doesn't
  * mark the bottom of the Lua stack.
  */
-const CONTINUATION = 'runToEnd';
+const CONTINUATION_FRAME_NAME = 'runToEnd';
 
 /** The number of JS frames to capture on the first attempt. One level of the Lua stack takes one to six JS frames. */
-const FIRST_FRAMES = 10;
+const INITIAL_FRAME_COUNT = 10;
 const MAX_FRAMES = 200_000;
 /** Number of JS frames captured for each error inside an `xpcall`. */
 const MAX_ERROR_FRAMES = 300;
@@ -63,19 +63,19 @@ export interface InterpretedCall {
   readonly below: InterpretedCall | undefined;
 }
 
-const PREFIX = 'tidelock-lua-';
-const FIRST_SWEEP = 256;
+const SCRIPT_NAME_PREFIX = 'tidelock-lua-';
+const INITIAL_SWEEP_THRESHOLD = 256;
 
 /** Maps the script name and line of generated code to call sites. Entries for garbage-collected code are swept. */
 export class ChunkRegistry<Site extends CallLocation> {
   readonly #chunks = new Map<string, WeakRef<readonly Site[]>>();
   #count = 0;
-  #sweepAt = FIRST_SWEEP;
+  #sweepThreshold = INITIAL_SWEEP_THRESHOLD;
 
   /** Returns a unique script name for generated code in which each of `sites` starts a new line, in order. */
   register(sites: readonly Site[]): string {
-    if (this.#chunks.size >= this.#sweepAt) this.#sweep();
-    const name = `${PREFIX}${this.#count++}`;
+    if (this.#chunks.size >= this.#sweepThreshold) this.#sweep();
+    const name = `${SCRIPT_NAME_PREFIX}${this.#count++}`;
     this.#chunks.set(name, new WeakRef(sites));
     return name;
   }
@@ -83,13 +83,13 @@ export class ChunkRegistry<Site extends CallLocation> {
   /** The call site of a JS frame, or undefined if the frame isn't generated code. */
   siteOf(frame: NodeJS.CallSite): Site | undefined {
     const name = frame.getScriptNameOrSourceURL();
-    if (name === undefined || name === null || !name.startsWith(PREFIX)) return undefined;
+    if (name === undefined || name === null || !name.startsWith(SCRIPT_NAME_PREFIX)) return undefined;
     return this.#chunks.get(name)?.deref()?.[(frame.getLineNumber() ?? 0) - FIRST_SITE_LINE];
   }
 
   #sweep(): void {
     for (const [name, sites] of this.#chunks) if (sites.deref() === undefined) this.#chunks.delete(name);
-    this.#sweepAt = Math.max(FIRST_SWEEP, 2 * this.#chunks.size);
+    this.#sweepThreshold = Math.max(INITIAL_SWEEP_THRESHOLD, 2 * this.#chunks.size);
   }
 }
 
@@ -97,14 +97,14 @@ export class ChunkRegistry<Site extends CallLocation> {
  * The JS stack captured when an error was raised. Its frames are materialised on demand, because that is the slow part.
  */
 export class RaisedStack {
-  readonly #holder: Holder = {};
+  readonly #holder: StackHolder = {};
   /** The innermost interpreted call at the time of the error. */
   readonly interpreted: InterpretedCall | undefined;
 
   /** @param isWhole whether to capture the whole stack rather than only the innermost few calls */
   constructor(isWhole: boolean, interpreted: InterpretedCall | undefined) {
     this.interpreted = interpreted;
-    capture(this.#holder, isWhole ? MAX_ERROR_FRAMES : FIRST_FRAMES, RaisedStack);
+    captureStack(this.#holder, isWhole ? MAX_ERROR_FRAMES : INITIAL_FRAME_COUNT, RaisedStack);
   }
 
   get frames(): readonly NodeJS.CallSite[] {
@@ -128,7 +128,7 @@ interface StackState<Site extends CallLocation> {
    * While an `xpcall` handler is running, this is the stack of the code whose error it is handling. If handlers are
    * nested, it belongs to the innermost one. Undefined if no handler is running.
    */
-  readonly handled: HandledError | undefined;
+  readonly handledError: HandledError | undefined;
   readonly recorder: { readonly interpreted: InterpretedCall | undefined };
 }
 
@@ -137,26 +137,26 @@ export function siteOfLevel<Site extends CallLocation>(
   running: StackState<Site>,
   level: number,
 ): Level<Site> {
-  for (let limit = FIRST_FRAMES; ; limit *= 8) {
+  for (let limit = INITIAL_FRAME_COUNT; ; limit *= 8) {
     const frames = stackFrames(limit);
-    const levels = new Levels(running);
-    const end = levels.addAll(frames, level, running.handled);
-    if (levels.found.length >= level) return levels.found[level - 1];
+    const levels = new LevelCollector(running);
+    const end = levels.addAll(frames, level, running.handledError);
+    if (levels.levels.length >= level) return levels.levels[level - 1];
     if (end === 'over' || frames.length < limit || limit >= MAX_FRAMES) return undefined;
   }
 }
 
 /** Converts JS frames to Lua stack levels, innermost first. */
-class Levels<Site extends CallLocation> {
+class LevelCollector<Site extends CallLocation> {
   readonly #chunks: ChunkRegistry<Site>;
   /** The interpreted call that the next interpreter frame corresponds to. */
   #interpreted: InterpretedCall | undefined;
-  readonly found: Level<Site>[] = [];
+  readonly levels: Level<Site>[] = [];
   /**
    * Whether the last level added was a builtin or a Lua function. It starts as 'builtin', because a builtin such as
    * `error` is asking for the stack.
    */
-  #last: 'builtin' | 'lua' = 'builtin';
+  #lastLevelKind: 'builtin' | 'lua' = 'builtin';
 
   constructor({ chunks, recorder }: StackState<Site>) {
     this.#chunks = chunks;
@@ -170,10 +170,10 @@ class Levels<Site extends CallLocation> {
     handled: HandledError | undefined,
   ): 'over' | 'more' {
     for (let i = 0; i < frames.length; i++) {
-      if (this.found.length >= max) return 'more';
+      if (this.levels.length >= max) return 'more';
       const frame = frames[i] as NodeJS.CallSite;
       const name = frame.getFunctionName() ?? '';
-      if (HANDLER_CALLS.has(name)) {
+      if (HANDLER_FRAME_NAMES.has(name)) {
         const failed = handled?.stack;
         if (failed === undefined) this.#addOther('builtin');
         else {
@@ -181,7 +181,7 @@ class Levels<Site extends CallLocation> {
           this.#beginRaise(failed.frames);
           return this.addAll(failed.frames, max, handled?.below);
         }
-      } else if (!this.#add(frame, name) && !isContinued(frames[i + 1])) return 'over';
+      } else if (!this.#addFrame(frame, name) && !hasLuaFramesBelow(frames[i + 1])) return 'over';
     }
     return 'more';
   }
@@ -192,21 +192,23 @@ class Levels<Site extends CallLocation> {
    */
   #beginRaise(frames: readonly NodeJS.CallSite[]): void {
     const first = frames.findIndex(
-      (frame) => frame.getFunctionName() === INTERPRETER || this.#chunks.siteOf(frame) !== undefined,
+      (frame) =>
+        frame.getFunctionName() === INTERPRETER_FRAME_NAME || this.#chunks.siteOf(frame) !== undefined,
     );
     const raisers = first < 0 ? frames : frames.slice(0, first);
-    if (raisers.some((frame) => frame.getFunctionName() === ERROR_FACTORY_NAME)) this.#last = 'builtin';
+    if (raisers.some((frame) => frame.getFunctionName() === ERROR_FACTORY_NAME))
+      this.#lastLevelKind = 'builtin';
     else this.#addOther('builtin');
   }
 
   /** Adds a frame. Returns false at the bottom of the Lua stack. */
-  #add(frame: NodeJS.CallSite, name: string): boolean {
-    const site = name === INTERPRETER ? this.#nextInterpreted() : this.#chunks.siteOf(frame);
+  #addFrame(frame: NodeJS.CallSite, name: string): boolean {
+    const site = name === INTERPRETER_FRAME_NAME ? this.#nextInterpreted() : this.#chunks.siteOf(frame);
     if (site !== undefined) this.#addLua(site);
     else {
-      if (STACK_BOTTOM_CALLS.has(name)) return false;
-      if (BUILTIN_CALLS.has(name)) this.#addOther('builtin');
-      else if (LATE_TAIL_CALLS.has(name)) this.#addOther('lua');
+      if (STACK_BOTTOM_FRAME_NAMES.has(name)) return false;
+      if (BUILTIN_FRAME_NAMES.has(name)) this.#addOther('builtin');
+      else if (TRAMPOLINE_FRAME_NAMES.has(name)) this.#addOther('lua');
     }
     return true;
   }
@@ -222,14 +224,14 @@ class Levels<Site extends CallLocation> {
    * because C Lua would have discarded its frame.
    */
   #addLua(site: Site): void {
-    const isLost = this.#last === 'lua' && opOf(site.proto.code[site.pc] as number) === OP.TAILCALL;
-    this.found.push(isLost ? undefined : site);
-    this.#last = 'lua';
+    const isLost = this.#lastLevelKind === 'lua' && opOf(site.proto.code[site.pc] as number) === OP.TAILCALL;
+    this.levels.push(isLost ? undefined : site);
+    this.#lastLevelKind = 'lua';
   }
 
   #addOther(kind: 'builtin' | 'lua'): void {
-    this.found.push(undefined);
-    this.#last = kind;
+    this.levels.push(undefined);
+    this.#lastLevelKind = kind;
   }
 }
 
@@ -237,25 +239,25 @@ class Levels<Site extends CallLocation> {
  * Whether a JS frame that normally marks the bottom of the Lua stack has more Lua frames below it. `below` is the next
  * JS frame; if it wasn't captured, we assume that there are more.
  */
-function isContinued(below: NodeJS.CallSite | undefined): boolean {
-  return below === undefined || below.getFunctionName() === CONTINUATION;
+function hasLuaFramesBelow(below: NodeJS.CallSite | undefined): boolean {
+  return below === undefined || below.getFunctionName() === CONTINUATION_FRAME_NAME;
 }
 
-interface Holder {
+interface StackHolder {
   stack?: unknown;
 }
 
 /** Returns up to `limit` frames of the JS stack, innermost first. */
 function stackFrames(limit: number): readonly NodeJS.CallSite[] {
-  const holder: Holder = {};
-  capture(holder, limit, stackFrames);
+  const holder: StackHolder = {};
+  captureStack(holder, limit, stackFrames);
   return framesOf(holder);
 }
 
 /**
  * Captures the JS stack, omitting the function `below` and its callees. V8 only builds the frames when `stack` is read.
  */
-function capture(holder: Holder, limit: number, below: unknown): void {
+function captureStack(holder: StackHolder, limit: number, below: unknown): void {
   const { stackTraceLimit } = Error;
   try {
     Error.stackTraceLimit = limit;
@@ -267,7 +269,7 @@ function capture(holder: Holder, limit: number, below: unknown): void {
   }
 }
 
-function framesOf(holder: Holder): readonly NodeJS.CallSite[] {
+function framesOf(holder: StackHolder): readonly NodeJS.CallSite[] {
   const { prepareStackTrace } = Error;
   try {
     Error.prepareStackTrace = (_error, frames) => frames;

@@ -23,7 +23,7 @@ export class StackRecorder {
   interpreted: InterpretedCall | undefined = undefined;
   /** The number of interpreted calls on the stack. */
   depth = 0;
-  #watchers = 0;
+  #activeXpcallCount = 0;
   #captureCount = 0;
 
   /** Call this at the start of each run. */
@@ -31,18 +31,18 @@ export class StackRecorder {
     this.#captureCount = 0;
   }
 
-  /** Call this when an `xpcall` starts, and `unwatch` when it ends. */
-  watch(): void {
-    this.#watchers++;
+  /** Call this when an `xpcall` starts, and `leaveXpcall` when it ends. */
+  enterXpcall(): void {
+    this.#activeXpcallCount++;
   }
 
-  unwatch(): void {
-    this.#watchers--;
+  leaveXpcall(): void {
+    this.#activeXpcallCount--;
   }
 
   /** The current stack if an xpcall is running, otherwise undefined. */
   stack(): RaisedStack | undefined {
-    return this.#watchers === 0
+    return this.#activeXpcallCount === 0
       ? undefined
       : new RaisedStack(this.#captureCount++ < MAX_FULL_CAPTURES, this.interpreted);
   }
@@ -69,22 +69,22 @@ export interface LuaPosition {
 }
 
 export class LuaError {
-  /** The error value. It is final once `pending` is 'nothing'. */
+  /** The error value. It is final once `pendingPrefix` is 'nothing'. */
   value: LuaValue;
   /** The prefix that still has to be added to the message when the error is caught. */
-  pending: 'nothing' | 'position' | 'argument';
+  pendingPrefix: 'nothing' | 'position' | 'argument';
   /** For a "bad argument" error, the argument's 1-based position. Otherwise 0. */
   readonly argument: number;
   /** Where the error was raised. Set when it is caught, and undefined if no Lua function was running. */
   position: LuaPosition | undefined = undefined;
   /** Whether a Lua operation, such as indexing or arithmetic, raised the error, rather than a builtin. */
-  isOfOperation = false;
+  isFromOperation = false;
   /** The stack that led to the error, if an `xpcall` is running. */
   readonly stack: RaisedStack | undefined;
 
   constructor(value: LuaValue, pending: 'nothing' | 'position' | 'argument' = 'nothing', argument = 0) {
     this.value = value;
-    this.pending = pending;
+    this.pendingPrefix = pending;
     this.argument = argument;
     this.stack = currentRecorder.stack();
   }

@@ -3,8 +3,8 @@
  * 5.3 VM. Tokens come from our Lua 5.1 lexer, and strings are byte strings. Names follow Lua's C source.
  */
 import { FOLD, type Fold } from '../code/folding.ts';
-import { type Lexer, SyntaxFault } from '../code/lexer.ts';
-import { type Constant, ENVIRONMENT, packSize } from '../code/proto.ts';
+import { type Lexer, LuaSyntaxError } from '../code/lexer.ts';
+import { type Constant, ENVIRONMENT_NAME, packSize } from '../code/proto.ts';
 import { TOKEN, tokenText } from '../code/token.ts';
 import { LuaError } from '../error/error.ts';
 
@@ -74,7 +74,7 @@ class LexState {
   fs: unknown = null;
   dyd: unknown = null;
   lexer!: Lexer;
-  readonly envn = ENVIRONMENT;
+  readonly envn = ENVIRONMENT_NAME;
   readonly t = { token: 0, seminfo: { r: 0, ts: '' } };
   /** The lookahead token's type, or 0 if it hasn't been read. Its value is still in the lexer. */
   lookahead = 0;
@@ -109,7 +109,7 @@ const llex = {
   luaX_newstring: (_ls: LexState, text: string): string => text,
   luaX_token2str: (_ls: LexState, token: number): string => `'${tokenText(token)}'`,
   luaX_syntaxerror({ t: { token }, lexer, linenumber }: LexState, message: string): never {
-    throw new SyntaxFault(message, linenumber, token === 0 ? undefined : lexer.near(token));
+    throw new LuaSyntaxError(message, linenumber, token === 0 ? undefined : lexer.nearText(token));
   },
 };
 

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Lexer } from '../code/lexer.ts';
 import { type FengariProto, HOST } from './host.ts';
-import { PATCHES, type Patch } from './patches.ts';
+import { PATCHES_BY_FILE, type Patch } from './patches.ts';
 
 /** The exports of fengari's lparser.js. */
 interface FengariParser {
@@ -32,7 +32,7 @@ export function applyPatch(source: string, { why, find, through, replace, everyw
 
 /** The source of a function that takes `HOST` and returns the exports of lparser.js. */
 export function linkerSource(): string {
-  const bodies = Object.entries(PATCHES).map(([file, patches]) => {
+  const bodies = Object.entries(PATCHES_BY_FILE).map(([file, patches]) => {
     const source = patches
       .reduce(applyPatch, readFileSync(fengariPath(file), 'utf8'))
       .replace(/\brequire\(["']\.\/(\w+)\.js["']\)/g, 'modules.$1');

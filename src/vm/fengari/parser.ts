@@ -2,7 +2,7 @@
 import { untilNul } from '../../base/error-reply.ts';
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 import { COMPILE_NAME_SIZE, formatChunkName, RUNTIME_NAME_SIZE } from '../code/chunk-name.ts';
-import { type ChargeFuel, Lexer, SyntaxFault } from '../code/lexer.ts';
+import { type ChargeFuel, Lexer, LuaSyntaxError } from '../code/lexer.ts';
 import { type Chunk, OP, opOf, type Proto } from '../code/proto.ts';
 import { LuaError } from '../error/error.ts';
 import type { FengariProto } from './host.ts';
@@ -14,32 +14,32 @@ export interface ParseOptions {
    * (LUAI_MAXCCALLS).
    */
   readonly depth: number;
-  readonly pay: ChargeFuel;
+  readonly chargeFuel: ChargeFuel;
 }
 
-const UNMETERED: ParseOptions = { depth: 0, pay: () => undefined };
+const UNMETERED: ParseOptions = { depth: 0, chargeFuel: () => undefined };
 
 /**
  * Compiles a chunk, given as a byte string, and returns its main function.
  * @throws LuaError with Lua 5.1's message if it does not compile
  */
-export function parse(source: string, chunkName: string, { depth, pay } = UNMETERED): Proto {
+export function parse(source: string, chunkName: string, { depth, chargeFuel } = UNMETERED): Proto {
   try {
-    const lexer = new Lexer(source, pay);
+    const lexer = new Lexer(source, chargeFuel);
     const main = lparser.luaY_parser({ nCcalls: depth }, lexer, null, new lparser.Dyndata(), chunkName).p;
-    return new Converter(source, chunkName).convert(main);
+    return new ProtoConverter(source, chunkName).convert(main);
   } catch (fault) {
-    if (!(fault instanceof SyntaxFault)) throw fault;
+    if (!(fault instanceof LuaSyntaxError)) throw fault;
     throw new LuaError(`${formatChunkName(chunkName, COMPILE_NAME_SIZE)}:${fault.line}: ${fault.message}`);
   }
 }
 
 /** Free heap is checked once per this many converted functions. Each function needs at least 800 bytes. */
 const FUNCTIONS_PER_HEAP_CHECK = 4096;
-const FUNCTION_BYTES = 1024;
+const HEAP_BYTES_PER_FUNCTION = 1024;
 
 /** Converts fengari's prototypes to `Proto`s, numbering them in source order. */
-class Converter {
+class ProtoConverter {
   readonly #chunk: Chunk;
   readonly #source: string;
   #count = 0;
@@ -52,7 +52,7 @@ class Converter {
   convert(proto: FengariProto): Proto {
     const place = this.#count++;
     if (place % FUNCTIONS_PER_HEAP_CHECK === FUNCTIONS_PER_HEAP_CHECK - 1)
-      checkHeapRoom(FUNCTIONS_PER_HEAP_CHECK * FUNCTION_BYTES);
+      checkHeapRoom(FUNCTIONS_PER_HEAP_CHECK * HEAP_BYTES_PER_FUNCTION);
     const code = new Int32Array(proto.code.map((instruction) => instruction.code));
     const { hasArg } = proto;
     return {

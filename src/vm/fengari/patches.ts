@@ -14,7 +14,7 @@ export interface Patch {
   readonly everywhere?: true;
 }
 
-const GRAMMAR: readonly Patch[] = [
+const GRAMMAR_PATCHES: readonly Patch[] = [
   {
     why: 'a statement takes at most one `;`, `break` ends its block, and a block is one nesting level',
     find: 'while (!block_follow(ls, 1)) {',
@@ -62,7 +62,7 @@ const GRAMMAR: readonly Patch[] = [
   },
 ];
 
-const CONTROL_FLOW: readonly Patch[] = [
+const CONTROL_FLOW_PATCHES: readonly Patch[] = [
   {
     why: '`break` is a jump to the end of the loop, not a `goto`',
     find: 'const gotostat = function(ls, pc) {',
@@ -130,7 +130,7 @@ const CONTROL_FLOW: readonly Patch[] = [
   },
 ];
 
-const LIMITS: readonly Patch[] = [
+const LIMIT_PATCHES: readonly Patch[] = [
   {
     why: 'the message for a limit has other words, and names no token',
     find: 'let msg = lobject.luaO_pushfstring(L, to_luastring("too many %s (limit is %d) in %s", true),',
@@ -160,7 +160,7 @@ const LIMITS: readonly Patch[] = [
   },
 ];
 
-const CODE_GENERATOR: readonly Patch[] = [
+const CODE_GENERATOR_PATCHES: readonly Patch[] = [
   { why: 'a function has fewer than 250 registers', find: 'MAXREGS = 255;', replace: 'MAXREGS = 250;' },
   {
     why: 'running out of registers has another message',
@@ -212,7 +212,7 @@ const CODE_GENERATOR: readonly Patch[] = [
 ];
 
 /** The parser runs without fengari's VM, so there is no Lua stack to anchor its objects on. */
-const WITHOUT_VM: readonly Patch[] = [
+const WITHOUT_VM_PATCHES: readonly Patch[] = [
   {
     why: 'the main function is not pushed on a stack',
     find: 'let cl = lfunc.luaF_newLclosure(L, 1);',
@@ -226,7 +226,7 @@ const WITHOUT_VM: readonly Patch[] = [
  * Patches that make fengari faster. A new process compiles its first scripts before V8 has optimised anything, so every
  * call and allocation matters.
  */
-const SPEED: readonly Patch[] = [
+const SPEED_PATCHES: readonly Patch[] = [
   {
     why: 'for speed, integer fields start as 0: after NaN, V8 would box every value that they hold',
     find: ' NaN',
@@ -243,7 +243,7 @@ const SPEED: readonly Patch[] = [
 ];
 
 /** The files of fengari that tidelock runs, in load order, with their patches. */
-export const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
+export const PATCHES_BY_FILE: Readonly<Record<string, readonly Patch[]>> = {
   'lopcodes.js': [
     {
       why: 'for speed, an instruction decodes its operands on demand instead of after every change',
@@ -266,13 +266,13 @@ export const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
       replace: 'const mask = ((1 << size) - 1) << pos; i.code = (i.code & ~mask) | ((v << pos) & mask);',
     },
   ],
-  'lcode.js': CODE_GENERATOR,
+  'lcode.js': CODE_GENERATOR_PATCHES,
   'lparser.js': [
-    ...GRAMMAR,
-    ...CONTROL_FLOW,
-    ...LIMITS,
-    ...WITHOUT_VM,
-    ...SPEED,
+    ...GRAMMAR_PATCHES,
+    ...CONTROL_FLOW_PATCHES,
+    ...LIMIT_PATCHES,
+    ...WITHOUT_VM_PATCHES,
+    ...SPEED_PATCHES,
     {
       why: 'the first instruction is not a jump target',
       find: 'fs.lasttarget = 0;',

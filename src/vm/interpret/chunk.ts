@@ -5,7 +5,7 @@
  * they become hot, because scripts from libraries often contain functions that they never use.
  */
 import { isRangeError } from '../../base/error.ts';
-import { ENVIRONMENT, type Proto } from '../code/proto.ts';
+import { ENVIRONMENT_NAME, type Proto } from '../code/proto.ts';
 import { type CompiledChunk, compileChunk, type Factory } from '../compile/chunk.ts';
 import type { CodeEnvironment, Runtime } from '../runtime/code-environment.ts';
 import { type Box, fuelFor, type Site, type Unit } from '../runtime/state.ts';
@@ -28,8 +28,8 @@ const INSTRUCTIONS_PER_CALL = 20;
  */
 const MAX_DEPTH = 16;
 
-function sizeOf({ code, children }: Proto): number {
-  return children.reduce((sum, child) => sum + sizeOf(child), code.length);
+function countInstructions({ code, children }: Proto): number {
+  return children.reduce((sum, child) => sum + countInstructions(child), code.length);
 }
 
 type GeneratorForm = (...args: LuaValue[]) => LuaGenerator;
@@ -38,7 +38,7 @@ export class InterpretedChunk {
   readonly #main: Proto;
   readonly #runtime: Runtime;
   readonly #environment: CodeEnvironment;
-  readonly #givenThreshold: number | undefined;
+  readonly #thresholdOverride: number | undefined;
   readonly #units = new Map<Proto, InterpretedUnit>();
   /** The separate chunks for functions that hadn't been called when this chunk was compiled. */
   readonly #separateChunks = new Map<Proto, InterpretedChunk>();
@@ -51,9 +51,9 @@ export class InterpretedChunk {
     this.#main = main;
     this.#runtime = runtime;
     this.#environment = environment;
-    this.#givenThreshold = compileAfter;
+    this.#thresholdOverride = compileAfter;
     this.#instructionsUntilCompile =
-      compileAfter ?? COMPILE_THRESHOLD + THRESHOLD_PER_INSTRUCTION * sizeOf(main);
+      compileAfter ?? COMPILE_THRESHOLD + THRESHOLD_PER_INSTRUCTION * countInstructions(main);
   }
 
   /** A new closure of the chunk's main function. */
@@ -68,7 +68,7 @@ export class InterpretedChunk {
 
   #compileSeparately(proto: Proto): Factory<LuaFunction> | undefined {
     if (proto === this.#main || this.#units.get(proto)?.wasCalled === true) return undefined;
-    const chunk = new InterpretedChunk(proto, this.#runtime, this.#environment, this.#givenThreshold);
+    const chunk = new InterpretedChunk(proto, this.#runtime, this.#environment, this.#thresholdOverride);
     this.#separateChunks.set(proto, chunk);
     return (...captured) => chunk.closure(proto, captured);
   }
@@ -79,7 +79,7 @@ export class InterpretedChunk {
   }
 
   /** The compiled chunk, compiling it now if it has become hot. Undefined while it should still be interpreted. */
-  get compiledIfDue(): CompiledChunk | undefined {
+  get compiledIfHot(): CompiledChunk | undefined {
     const isDue = this.#instructionsUntilCompile <= 0 || this.#runtime.state.recorder.depth >= MAX_DEPTH;
     if (this.#compiled !== undefined || !isDue) return this.#compiled;
     try {
@@ -92,7 +92,7 @@ export class InterpretedChunk {
     }
   }
 
-  work(instructions: number): void {
+  recordInstructions(instructions: number): void {
     this.#instructionsUntilCompile -= instructions;
   }
 
@@ -107,7 +107,7 @@ export class InterpretedChunk {
     const unit = this.#unitOf(proto);
     const closure: LuaFunction = (...args) => {
       if (closure.compiled !== undefined) return closure.compiled(...args);
-      const chunk = this.compiledIfDue;
+      const chunk = this.compiledIfHot;
       if (chunk === undefined) return unit.run(captured, args);
       closure.compiled = chunk.factoryOf(proto)(...captured);
       return closure.compiled(...args);
@@ -138,9 +138,9 @@ class InterpretedUnit implements Unit, FrameUnit {
     return this.#chunk.closure(child, captured);
   }
 
-  isTooMuch(instructions: number): boolean {
-    this.#chunk.work(instructions);
-    return this.#chunk.compiledIfDue !== undefined;
+  shouldCompileAfter(instructions: number): boolean {
+    this.#chunk.recordInstructions(instructions);
+    return this.#chunk.compiledIfHot !== undefined;
   }
 
   /** Interprets one call of the function, switching to compiled code if a loop becomes hot. */
@@ -150,16 +150,16 @@ class InterpretedUnit implements Unit, FrameUnit {
     this.wasCalled = true;
     state.fuel -= fuelFor(proto.code.length);
     if (state.fuel < 0 && state.enter(this, captured)) return NONE;
-    this.#chunk.work(proto.code.length + INSTRUCTIONS_PER_CALL);
-    const frame = new Frame(this, this.#byIndex(captured), args);
+    this.#chunk.recordInstructions(proto.code.length + INSTRUCTIONS_PER_CALL);
+    const frame = new Frame(this, this.#arrangeUpvalues(captured), args);
     const result = interpret(frame);
-    if (frame.rest < 0) return result;
-    return this.#chunk.compiled.goOn(proto, frame.rest, captured)(frame.registers, frame.extra);
+    if (frame.osrPc < 0) return result;
+    return this.#chunk.compiled.makeOsrEntry(proto, frame.osrPc, captured)(frame.registers, frame.varargs);
   }
 
   /** Arranges the captured boxes by upvalue index, leaving a gap at the index of the globals table. */
-  #byIndex(captured: readonly Box[]): readonly (Box | undefined)[] {
+  #arrangeUpvalues(captured: readonly Box[]): readonly (Box | undefined)[] {
     let next = 0;
-    return this.proto.upvalues.map(({ name }) => (name === ENVIRONMENT ? undefined : captured[next++]));
+    return this.proto.upvalues.map(({ name }) => (name === ENVIRONMENT_NAME ? undefined : captured[next++]));
   }
 }

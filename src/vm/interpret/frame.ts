@@ -19,7 +19,7 @@ export interface FrameUnit {
   /** Creates a closure of a nested function. */
   closure(child: Proto, captured: readonly Box[]): LuaValue;
   /** Counts interpreted instructions. Returns true if the function should continue as compiled code. */
-  isTooMuch(instructions: number): boolean;
+  shouldCompileAfter(instructions: number): boolean;
 }
 
 export class Frame implements InterpretedCall {
@@ -29,24 +29,24 @@ export class Frame implements InterpretedCall {
   /** The upvalues by index. The entry for the globals table is undefined. */
   readonly upvalues: readonly (Box | undefined)[];
   /** The varargs. */
-  readonly extra: readonly LuaValue[];
+  readonly varargs: readonly LuaValue[];
   /** The index of the current instruction. */
   pc = -1;
   /**
    * Holds the results of an instruction that produces a variable number of values, until the next instruction consumes
-   * them all. `openStart` is the register of the first result.
+   * them all. `multiValueStart` is the register of the first result.
    */
-  open: readonly LuaValue[] = NONE;
-  openStart = 0;
+  multiValues: readonly LuaValue[] = NONE;
+  multiValueStart = 0;
   result: LuaResult = undefined;
-  isOver = false;
+  isFinished = false;
   /**
    * The call site at which the time slice ran out of fuel, if it has. Only the debugger's interpreter can pause there,
    * because it runs as a generator.
    */
   pausedAt: Site | undefined = undefined;
   /** The pc where compiled code should take over, or −1 if the interpreter ran to the end. */
-  rest = -1;
+  osrPc = -1;
   below: InterpretedCall | undefined = undefined;
   readonly #registers: (LuaValue | Box)[];
   /** Whether the jump to the upcoming FORLOOP or TFORCALL has already charged the fuel for that loop iteration. */
@@ -58,10 +58,10 @@ export class Frame implements InterpretedCall {
     this.proto = proto;
     this.runtime = unit.runtime;
     this.upvalues = upvalues;
-    this.extra = proto.isVararg ? args.slice(proto.params) : NONE;
+    this.varargs = proto.isVararg ? args.slice(proto.params) : NONE;
     this.#registers = args.slice(0, proto.params);
     while (this.#registers.length < proto.registers) this.#registers.push(undefined);
-    if (proto.arg === 'table') this.#registers[proto.params] = extraArguments(this.extra);
+    if (proto.arg === 'table') this.#registers[proto.params] = extraArguments(this.varargs);
   }
 
   get registers(): readonly (LuaValue | Box)[] {
@@ -96,20 +96,20 @@ export class Frame implements InterpretedCall {
   }
 
   /** Closes the upvalues in registers `from` and above. Existing closures keep their boxes. */
-  #close(from: number): void {
+  #closeUpvalues(from: number): void {
     for (let i = from; i < this.#registers.length; i++)
       if (this.#registers[i] instanceof Box) this.#registers[i] = undefined;
   }
 
   end(result: LuaResult): void {
     this.result = result;
-    this.isOver = true;
+    this.isFinished = true;
   }
 
   /** Executes the JMP at `at`, which is the current instruction or the one after the current test. */
   jump(at: number): void {
     const word = this.proto.code[at] as number;
-    if (argA(word) !== 0) this.#close(argA(word) - 1);
+    if (argA(word) !== 0) this.#closeUpvalues(argA(word) - 1);
     this.goTo(at + 1 + argSBx(word));
   }
 
@@ -120,7 +120,9 @@ export class Frame implements InterpretedCall {
   goTo(target: number): void {
     const op = opOf(this.proto.code[target] as number);
     const isTurn =
-      target <= this.pc || op === OP.FORLOOP || (op === OP.TFORCALL && this.pc >= this.#bodyOf(target));
+      target <= this.pc ||
+      op === OP.FORLOOP ||
+      (op === OP.TFORCALL && this.pc >= this.#loopBodyStart(target));
     if (isTurn) this.#beginIteration(target);
     this.#isIterationCharged = op === OP.FORLOOP || op === OP.TFORCALL;
     this.pc = target - 1;
@@ -133,7 +135,7 @@ export class Frame implements InterpretedCall {
   }
 
   /** The first instruction of the body of a generic `for`. */
-  #bodyOf(call: number): number {
+  #loopBodyStart(call: number): number {
     return call + 2 + argSBx(this.proto.code[call + 1] as number);
   }
 
@@ -141,10 +143,10 @@ export class Frame implements InterpretedCall {
    * Called by FORLOOP and TFORCALL. Charges fuel for the iteration, unless the jump to this instruction already did.
    * Returns false if compiled code should take over here.
    */
-  arrive(): boolean {
+  chargeIteration(): boolean {
     if (!this.#isIterationCharged) this.#beginIteration(this.pc);
     this.#isIterationCharged = false;
-    return !this.isOver;
+    return !this.isFinished;
   }
 
   #beginIteration(target: number): void {
@@ -152,8 +154,8 @@ export class Frame implements InterpretedCall {
     const length = this.pc - target;
     state.fuel -= fuelFor(length);
     if (state.fuel < 0 && state.pause(this.site)) this.pausedAt = this.site;
-    if (!this.unit.isTooMuch(Math.max(length, 1))) return;
-    this.rest = target;
-    this.isOver = true;
+    if (!this.unit.shouldCompileAfter(Math.max(length, 1))) return;
+    this.osrPc = target;
+    this.isFinished = true;
   }
 }

@@ -10,7 +10,7 @@ import {
   argC,
   argSBx,
   CONSTANT_BIT,
-  ENVIRONMENT,
+  ENVIRONMENT_NAME,
   OP,
   opOf,
   type Proto,
@@ -26,7 +26,7 @@ import type { Frame } from './frame.ts';
 export type Operation = (frame: Frame, instruction: number) => void;
 
 /** The handlers, indexed by opcode. */
-export const OPERATIONS: readonly Operation[] = tableOf([
+export const OPERATIONS: readonly Operation[] = indexByOpcode([
   [OP.MOVE, (frame, instruction) => frame.set(argA(instruction), frame.get(argB(instruction)))],
   [OP.LOADK, (frame, instruction) => frame.set(argA(instruction), frame.proto.constants[argBx(instruction)])],
   [OP.LOADBOOL, loadBoolean],
@@ -39,23 +39,23 @@ export const OPERATIONS: readonly Operation[] = tableOf([
   [
     OP.GETTABUP,
     (frame, instruction) =>
-      frame.set(argA(instruction), read(frame, frame.runtime.state.globals, argC(instruction))),
+      frame.set(argA(instruction), readIndexed(frame, frame.runtime.state.globals, argC(instruction))),
   ],
   [
     OP.GETTABLE,
     (frame, instruction) =>
-      frame.set(argA(instruction), read(frame, frame.get(argB(instruction)), argC(instruction))),
+      frame.set(argA(instruction), readIndexed(frame, frame.get(argB(instruction)), argC(instruction))),
   ],
-  [OP.SETTABUP, (frame, instruction) => write(frame, frame.runtime.state.globals, instruction)],
-  [OP.SETTABLE, (frame, instruction) => write(frame, frame.get(argA(instruction)), instruction)],
+  [OP.SETTABUP, (frame, instruction) => writeIndexed(frame, frame.runtime.state.globals, instruction)],
+  [OP.SETTABLE, (frame, instruction) => writeIndexed(frame, frame.get(argA(instruction)), instruction)],
   [OP.NEWTABLE, newTable],
   [OP.SELF, readMethod],
-  [OP.ADD, (frame, instruction) => calculate(frame, instruction, 'add')],
-  [OP.SUB, (frame, instruction) => calculate(frame, instruction, 'sub')],
-  [OP.MUL, (frame, instruction) => calculate(frame, instruction, 'mul')],
-  [OP.MOD, (frame, instruction) => calculate(frame, instruction, 'mod')],
-  [OP.POW, (frame, instruction) => calculate(frame, instruction, 'pow')],
-  [OP.DIV, (frame, instruction) => calculate(frame, instruction, 'div')],
+  [OP.ADD, (frame, instruction) => arithmeticOperation(frame, instruction, 'add')],
+  [OP.SUB, (frame, instruction) => arithmeticOperation(frame, instruction, 'sub')],
+  [OP.MUL, (frame, instruction) => arithmeticOperation(frame, instruction, 'mul')],
+  [OP.MOD, (frame, instruction) => arithmeticOperation(frame, instruction, 'mod')],
+  [OP.POW, (frame, instruction) => arithmeticOperation(frame, instruction, 'pow')],
+  [OP.DIV, (frame, instruction) => arithmeticOperation(frame, instruction, 'div')],
   [OP.UNM, negate],
   [OP.NOT, (frame, instruction) => frame.set(argA(instruction), !isTruthy(frame.get(argB(instruction))))],
   [OP.LEN, lengthOperation],
@@ -85,20 +85,20 @@ export const OPERATIONS: readonly Operation[] = tableOf([
   [OP.FORPREP, prepareNumericFor],
   [OP.TFORCALL, callIterator],
   [OP.TFORLOOP, stepGenericFor],
-  [OP.SETLIST, setItems],
+  [OP.SETLIST, setListOperation],
   [OP.CLOSURE, makeClosure],
   [OP.VARARG, copyVarargs],
   [OP.EXTRAARG, () => undefined],
 ]);
 
-function tableOf(operations: readonly (readonly [number, Operation])[]): readonly Operation[] {
+function indexByOpcode(operations: readonly (readonly [number, Operation])[]): readonly Operation[] {
   const table: Operation[] = [];
   for (const [op, operation] of operations) table[op] = operation;
   return table;
 }
 
 /** Returns the next instruction, an EXTRAARG that holds an operand of the current instruction. */
-function next({ proto, pc }: Frame): number {
+function readExtraArg({ proto, pc }: Frame): number {
   return proto.code[pc + 1] as number;
 }
 
@@ -115,7 +115,7 @@ function setUpvalue(frame: Frame, instruction: number): void {
   (frame.upvalues[argB(instruction)] as Box).v = frame.get(argA(instruction));
 }
 
-function read(frame: Frame, object: LuaValue, operand: number): LuaValue {
+function readIndexed(frame: Frame, object: LuaValue, operand: number): LuaValue {
   const { access } = frame.runtime;
   const key = frame.operand(operand);
   return (operand & CONSTANT_BIT) !== 0 && typeof key === 'string'
@@ -127,7 +127,7 @@ function read(frame: Frame, object: LuaValue, operand: number): LuaValue {
  * Stores a table entry. When the script runs in resumable mode, which uses generators, the return value may be the
  * generator of a `__newindex` metamethod.
  */
-function write(frame: Frame, object: LuaValue, instruction: number): LuaValue {
+function writeIndexed(frame: Frame, object: LuaValue, instruction: number): LuaValue {
   const { access } = frame.runtime;
   const key = frame.operand(argB(instruction));
   const value = frame.operand(argC(instruction));
@@ -143,10 +143,10 @@ function newTable(frame: Frame, instruction: number): void {
 function readMethod(frame: Frame, instruction: number): void {
   const object = frame.get(argB(instruction));
   frame.set(argA(instruction) + 1, object);
-  frame.set(argA(instruction), read(frame, object, argC(instruction)));
+  frame.set(argA(instruction), readIndexed(frame, object, argC(instruction)));
 }
 
-function calculate(
+function arithmeticOperation(
   frame: Frame,
   instruction: number,
   operator: 'add' | 'sub' | 'mul' | 'mod' | 'pow' | 'div',
@@ -179,7 +179,7 @@ function lengthOperation(frame: Frame, instruction: number): void {
 const MAX_INLINE_CONCAT = 3;
 
 /** Concatenates with `+`. Unlike `join`, that copies nothing, so a loop can cheaply append to a long string. */
-const joined = (values: readonly string[]): string => values.reduce((text, value) => text + value);
+const concatStrings = (values: readonly string[]): string => values.reduce((text, value) => text + value);
 
 function concatenate(frame: Frame, instruction: number): void {
   const values: LuaValue[] = [];
@@ -188,7 +188,7 @@ function concatenate(frame: Frame, instruction: number): void {
   const isPlain = values.length <= MAX_INLINE_CONCAT && values.every((value) => typeof value === 'string');
   frame.set(
     argA(instruction),
-    isPlain ? joined(values) : frame.runtime.arithmetic.concatAll(values, frame.site),
+    isPlain ? concatStrings(values) : frame.runtime.arithmetic.concatAll(values, frame.site),
   );
 }
 
@@ -225,9 +225,9 @@ function testAndSet(frame: Frame, instruction: number): void {
  */
 export function valuesFrom(frame: Frame, start: number, packedCount: number): LuaValue[] {
   const values: LuaValue[] = [];
-  const end = packedCount === 0 ? frame.openStart : start + packedCount - 1;
+  const end = packedCount === 0 ? frame.multiValueStart : start + packedCount - 1;
   for (let register = start; register < end; register++) values.push(frame.get(register));
-  if (packedCount === 0) for (const value of frame.open) values.push(value);
+  if (packedCount === 0) for (const value of frame.multiValues) values.push(value);
   return values;
 }
 
@@ -249,18 +249,18 @@ function call(frame: Frame, instruction: number): void {
     }
     result = frame.runtime.calls.finish(result);
   }
-  spread(frame, argA(instruction), argC(instruction), result);
+  storeResults(frame, argA(instruction), argC(instruction), result);
 }
 
 /**
  * Stores the first `packedCount - 1` results in the registers from `start` upwards. If `packedCount` is 0, all results
  * are kept in `frame.open` for the next instruction instead.
  */
-export function spread(frame: Frame, start: number, packedCount: number, result: LuaResult): void {
+export function storeResults(frame: Frame, start: number, packedCount: number, result: LuaResult): void {
   if (packedCount === 2) frame.set(start, first(result));
   else if (packedCount === 0) {
-    frame.open = listOf(result);
-    frame.openStart = start;
+    frame.multiValues = listOf(result);
+    frame.multiValueStart = start;
   } else {
     const values = listOf(result);
     for (let i = 0; i < packedCount - 1; i++) frame.set(start + i, values[i]);
@@ -268,7 +268,7 @@ export function spread(frame: Frame, start: number, packedCount: number, result:
 }
 
 /**
- * TAILCALL: every `TAIL_CALLS`-th tail call is trampolined through the caller, as in compiled code (compile/call.ts).
+ * TAILCALL: every `TAIL_CALLS_PER_TRAMPOLINE`-th tail call is trampolined through the caller, as in compiled code (compile/call.ts).
  */
 function tailCall(frame: Frame, instruction: number): void {
   const { state, calls } = frame.runtime;
@@ -298,7 +298,7 @@ function prepareNumericFor(frame: Frame, instruction: number): void {
 }
 
 function stepNumericFor(frame: Frame, instruction: number): void {
-  if (!frame.arrive()) return;
+  if (!frame.chargeIteration()) return;
   const a = argA(instruction);
   const step = frame.get(a + 2) as number;
   const limit = frame.get(a + 1) as number;
@@ -311,12 +311,12 @@ function stepNumericFor(frame: Frame, instruction: number): void {
 }
 
 function callIterator(frame: Frame, instruction: number): void {
-  if (!frame.arrive()) return;
+  if (!frame.chargeIteration()) return;
   const { state, calls } = frame.runtime;
   const a = argA(instruction);
   state.at = frame.site;
-  const result = calls.iterator(frame.get(a), frame.get(a + 1), frame.get(a + 2), frame.site);
-  spread(frame, a + 3, argC(instruction) + 1, result);
+  const result = calls.callIterator(frame.get(a), frame.get(a + 1), frame.get(a + 2), frame.site);
+  storeResults(frame, a + 3, argC(instruction) + 1, result);
 }
 
 function stepGenericFor(frame: Frame, instruction: number): void {
@@ -332,9 +332,9 @@ function stepGenericFor(frame: Frame, instruction: number): void {
 /** Number of array items that one SETLIST stores (LFIELDS_PER_FLUSH). */
 const ITEMS_PER_FLUSH = 50;
 
-function setItems(frame: Frame, instruction: number): void {
+function setListOperation(frame: Frame, instruction: number): void {
   const a = argA(instruction);
-  const batch = argC(instruction) === 0 ? argAx(next(frame)) : argC(instruction);
+  const batch = argC(instruction) === 0 ? argAx(readExtraArg(frame)) : argC(instruction);
   const values = valuesFrom(frame, a + 1, argB(instruction) === 0 ? 0 : argB(instruction) + 1);
   setList(frame.get(a) as LuaTable, (batch - 1) * ITEMS_PER_FLUSH + 1, values);
 }
@@ -342,7 +342,7 @@ function setItems(frame: Frame, instruction: number): void {
 function makeClosure(frame: Frame, instruction: number): void {
   const child = frame.proto.children[argBx(instruction)] as Proto;
   const captured = child.upvalues
-    .filter(({ name }) => name !== ENVIRONMENT)
+    .filter(({ name }) => name !== ENVIRONMENT_NAME)
     .map(({ inStack, index }) => (inStack ? frame.box(index) : (frame.upvalues[index] as Box)));
   frame.set(argA(instruction), frame.unit.closure(child, captured));
 }
@@ -350,10 +350,10 @@ function makeClosure(frame: Frame, instruction: number): void {
 function copyVarargs(frame: Frame, instruction: number): void {
   const count = argB(instruction) - 1;
   if (count < 0) {
-    frame.open = frame.extra;
-    frame.openStart = argA(instruction);
+    frame.multiValues = frame.varargs;
+    frame.multiValueStart = argA(instruction);
   }
-  for (let i = 0; i < count; i++) frame.set(argA(instruction) + i, frame.extra[i]);
+  for (let i = 0; i < count; i++) frame.set(argA(instruction) + i, frame.varargs[i]);
 }
 
 /** Runs a frame until it returns or compiled code takes over. error/call-stack.ts recognises this function by name. */
@@ -364,7 +364,7 @@ export function interpret(frame: Frame): LuaResult {
   recorder.interpreted = frame;
   recorder.depth++;
   try {
-    while (!frame.isOver) {
+    while (!frame.isFinished) {
       const instruction = code[++frame.pc] as number;
       (OPERATIONS[opOf(instruction)] as Operation)(frame, instruction);
     }

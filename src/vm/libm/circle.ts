@@ -22,7 +22,7 @@ export interface Point {
 
 /** Table entries per radian. Each is computed on first use, in 0.01 ms. */
 const ENTRIES_PER_RADIAN = 128;
-const table: Point[] = [];
+const sineCosineTable: Point[] = [];
 
 /** Computes the sine and cosine of i/128 from their Taylor series, in fixed-point arithmetic. */
 function tablePoint(i: number): Point {
@@ -43,10 +43,10 @@ function tablePoint(i: number): Point {
 }
 
 /** The sine and cosine of an angle between -π/4 and π/4. */
-function nearPoint(angle: DoubleDouble): Point {
+function smallAnglePoint(angle: DoubleDouble): Point {
   const index = Math.round(Math.abs(angle.high) * ENTRIES_PER_RADIAN);
-  table[index] ??= tablePoint(index);
-  const { sine, cosine } = table[index];
+  sineCosineTable[index] ??= tablePoint(index);
+  const { sine, cosine } = sineCosineTable[index];
   const isBelow = angle.high < 0;
   const r = Math.abs(angle.high) - index / ENTRIES_PER_RADIAN;
   const rest = isBelow ? -angle.low : angle.low;
@@ -60,24 +60,24 @@ function nearPoint(angle: DoubleDouble): Point {
   const downRest = productError(sine.high, r, down) + sine.low * r + sine.high * more;
   const height = sumOf(sine.high, up, sine.low + upRest - sine.high * less);
   return {
-    sine: isBelow ? opposite(height) : height,
+    sine: isBelow ? negate(height) : height,
     cosine: sumOf(cosine.high, -down, cosine.low - downRest - cosine.high * less),
   };
 }
 
-function opposite({ high, low }: DoubleDouble): DoubleDouble {
+function negate({ high, low }: DoubleDouble): DoubleDouble {
   return { high: -high, low: -low };
 }
 
 /** The sine and cosine of any angle below `MAX_REDUCIBLE_ANGLE`. */
 export function pointAt(x: number): Point {
   const quarters = Math.round(x / HALF_PI);
-  const { sine, cosine } = nearPoint(reduceAngle(x, quarters));
+  const { sine, cosine } = smallAnglePoint(reduceAngle(x, quarters));
   const turns = quarters % 4;
   if (turns === 0) return { sine, cosine };
-  if (turns === 1 || turns === -3) return { sine: cosine, cosine: opposite(sine) };
-  if (turns === 2 || turns === -2) return { sine: opposite(sine), cosine: opposite(cosine) };
-  return { sine: opposite(cosine), cosine: sine };
+  if (turns === 1 || turns === -3) return { sine: cosine, cosine: negate(sine) };
+  if (turns === 2 || turns === -2) return { sine: negate(sine), cosine: negate(cosine) };
+  return { sine: negate(cosine), cosine: sine };
 }
 
 function reduceAngle(x: number, quarters: number): DoubleDouble {
@@ -90,17 +90,17 @@ function reduceAngle(x: number, quarters: number): DoubleDouble {
 
 /** C's sin. */
 export function sin(x: number): number {
-  return isPlain(x) ? pointAt(x).sine.high : Math.sin(x);
+  return isReducibleAngle(x) ? pointAt(x).sine.high : Math.sin(x);
 }
 
 /** C's cos. */
 export function cos(x: number): number {
-  return isPlain(x) ? pointAt(x).cosine.high : Math.cos(x);
+  return isReducibleAngle(x) ? pointAt(x).cosine.high : Math.cos(x);
 }
 
 /** C's tan. */
 export function tan(x: number): number {
-  if (!isPlain(x)) return Math.tan(x);
+  if (!isReducibleAngle(x)) return Math.tan(x);
   const { sine, cosine } = pointAt(x);
   const quotient = sine.high / cosine.high;
   const product = quotient * cosine.high;
@@ -108,7 +108,7 @@ export function tan(x: number): number {
   return quotient + (left + sine.low - quotient * cosine.low) / cosine.high;
 }
 
-function isPlain(x: number): boolean {
+function isReducibleAngle(x: number): boolean {
   const size = Math.abs(x);
   return size > TINY_ANGLE && size < MAX_REDUCIBLE_ANGLE;
 }

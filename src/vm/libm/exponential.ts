@@ -4,7 +4,16 @@
  * a thousand; glibc's own error is up to 0.51 ulp.
  */
 import { productError } from './pair.ts';
-import { MIN_NORMAL, STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
+import {
+  MIN_NORMAL,
+  STEP_BITS,
+  STEP_HIGH,
+  STEP_LOW,
+  STEPS,
+  STEPS_PER_UNIT,
+  scale,
+  stepTable,
+} from './step.ts';
 
 /** Outside these limits, the result underflows to 0 or overflows to infinity. */
 const UNDERFLOW_LIMIT = -746;
@@ -18,13 +27,13 @@ export function exp(x: number): number {
 /** e^(x + rest), where `rest` holds the low-order bits that don't fit in `x`. */
 export function exponential(x: number, rest: number): number {
   if (!(x > UNDERFLOW_LIMIT && x < OVERFLOW_LIMIT)) return Math.exp(x);
-  const { powers, rests } = stepTable();
+  const { powers, relativeErrors } = stepTable();
   const steps = Math.round(x * STEPS_PER_UNIT);
   const index = steps & (STEPS - 1);
   const power = powers[index] as number;
-  const r = x - steps * STEP - steps * STEP_REST + rest;
+  const r = x - steps * STEP_HIGH - steps * STEP_LOW + rest;
   const series = r * r * (1 / 2 + r * (1 / 6 + r * (1 / 24 + r * (1 / 120 + r / 720))));
-  const more = r + ((rests[index] as number) + series);
+  const more = r + ((relativeErrors[index] as number) + series);
   const product = power * more;
   const sum = power + product;
   const sumRest = power - sum + product + productError(power, more, product);

@@ -4,7 +4,7 @@
  * thousand differs.
  */
 import { type DoubleDouble, productError, sumOf } from './pair.ts';
-import { STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
+import { STEP_BITS, STEP_HIGH, STEP_LOW, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
 
 /** Returns the natural logarithm, like C's `log`. */
 export function log(x: number): number {
@@ -16,17 +16,17 @@ export function log(x: number): number {
  * adds ln p to the Taylor series of ln(1 + r).
  */
 export function logarithm(x: number): DoubleDouble {
-  const { powers, rests } = stepTable();
+  const { powers, relativeErrors } = stepTable();
   const steps = Math.round(Math.log(x) * STEPS_PER_UNIT);
   const index = -steps & (STEPS - 1);
   const power = powers[index] as number;
   const scaled = scale(x, -steps >> STEP_BITS);
   const ratio = scaled * power;
   const r = ratio - 1;
-  const rRest = productError(scaled, power, ratio) + ratio * (rests[index] as number);
+  const rRest = productError(scaled, power, ratio) + ratio * (relativeErrors[index] as number);
   const square = r * r;
   const cubes = square * r * (1 / 3 - r * (1 / 4 - r * (1 / 5 - r * (1 / 6 - r * (1 / 7 - r / 8)))));
-  const small = steps * STEP_REST + rRest - r * rRest - productError(r, r, square) / 2 + cubes;
-  const sum = steps * STEP + r;
-  return sumOf(sum, -square / 2, steps * STEP - sum + r + small);
+  const small = steps * STEP_LOW + rRest - r * rRest - productError(r, r, square) / 2 + cubes;
+  const sum = steps * STEP_HIGH + r;
+  return sumOf(sum, -square / 2, steps * STEP_HIGH - sum + r + small);
 }

@@ -4,19 +4,19 @@
  */
 import { LuaError } from '../error/error.ts';
 import { hashString } from '../value/hash.ts';
-import { INVALID_KEY, VALUE } from '../value/lua-table.ts';
-import { END } from '../value/slots.ts';
+import { INVALID_KEY, VALUE_OFFSET } from '../value/lua-table.ts';
+import { END_OF_CHAIN } from '../value/slots.ts';
 import { first, LuaTable, type LuaValue } from '../value/value.ts';
 import type { Calls, Metacall } from './call.ts';
 import { indexedName } from './name.ts';
-import { errorAt, failing, type Site, type State, type TailCall } from './state.ts';
+import { errorAt, type Site, type State, type TailCall, withError } from './state.ts';
 
 /** Maximum length of an `__index` or `__newindex` chain (MAXTAGLOOP). */
-const MAX_LOOP = 100;
+const MAX_METAMETHOD_CHAIN = 100;
 
-export const READONLY = 'Attempt to modify a readonly table';
+export const READONLY_MESSAGE = 'Attempt to modify a readonly table';
 
-export class Access {
+export class TableAccess {
   readonly #calls: Calls;
   readonly #state: State;
   readonly #meta: Metacall;
@@ -35,12 +35,12 @@ export class Access {
 
   getField(object: LuaValue, key: string, hash: number, site: Site): LuaValue {
     let current = object;
-    for (let i = 0; i < MAX_LOOP; i++) {
+    for (let i = 0; i < MAX_METAMETHOD_CHAIN; i++) {
       let handler: LuaValue;
       if (current instanceof LuaTable) {
-        const at = current.placeOf(key, hash);
-        const value = at === END ? undefined : (current.nodes[at + VALUE] as LuaValue);
-        if (i === 0 && at !== END) site.place = at;
+        const at = current.nodeOffsetOf(key, hash);
+        const value = at === END_OF_CHAIN ? undefined : (current.nodes[at + VALUE_OFFSET] as LuaValue);
+        if (i === 0 && at !== END_OF_CHAIN) site.place = at;
         if (value !== undefined || current.metatable === undefined) return value;
         handler = current.metatable.getString('__index', this.#indexHash);
         if (handler === undefined) return undefined;
@@ -57,7 +57,7 @@ export class Access {
   getIndex(object: LuaValue, key: LuaValue, site: Site): LuaValue {
     if (typeof key === 'string') return this.getField(object, key, hashString(key), site);
     let current = object;
-    for (let i = 0; i < MAX_LOOP; i++) {
+    for (let i = 0; i < MAX_METAMETHOD_CHAIN; i++) {
       let handler: LuaValue;
       if (current instanceof LuaTable) {
         const value = current.get(key);
@@ -81,7 +81,7 @@ export class Access {
   setField(object: LuaValue, key: string, hash: number, value: LuaValue, site: Site): LuaValue {
     if (object instanceof LuaTable && object.metatable === undefined && !object.readonly) {
       const at = object.setString(key, hash, value);
-      if (at !== END) site.place = at;
+      if (at !== END_OF_CHAIN) site.place = at;
       return undefined;
     }
     return this.#setSlowly(object, key, value, site);
@@ -102,10 +102,10 @@ export class Access {
 
   #setSlowly(object: LuaValue, key: LuaValue, value: LuaValue, site: Site): LuaValue {
     let current = object;
-    for (let i = 0; i < MAX_LOOP; i++) {
+    for (let i = 0; i < MAX_METAMETHOD_CHAIN; i++) {
       let handler: LuaValue;
       if (current instanceof LuaTable) {
-        if (current.readonly) throw errorAt(site, READONLY);
+        if (current.readonly) throw errorAt(site, READONLY_MESSAGE);
         checkKey(key, site);
         handler = current.metatable?.getString('__newindex', this.#newIndexHash);
         const isThere = handler === undefined || current.get(key) !== undefined;
@@ -133,13 +133,13 @@ export class Access {
    * return the error instead of throwing it.
    */
   indexNil(site: Site): TailCall {
-    return failing(this.#indexError(undefined, 0, site), site);
+    return withError(this.#indexError(undefined, 0, site), site);
   }
 
   /** `object[key]` for builtins (lua_gettable). Errors get the position of the builtin's call site. */
-  forBuiltin(object: LuaValue, key: LuaValue): LuaValue {
+  getForBuiltin(object: LuaValue, key: LuaValue): LuaValue {
     let current = object;
-    for (let i = 0; i < MAX_LOOP; i++) {
+    for (let i = 0; i < MAX_METAMETHOD_CHAIN; i++) {
       const value = current instanceof LuaTable ? current.get(key) : undefined;
       if (value !== undefined) return value;
       const handler = this.#calls.metamethod(current, '__index');

@@ -3,19 +3,19 @@
  * runs are deterministic.
  */
 
-const FIRST = 0x55d0c0a01260;
-const STEP = 0x40;
+const FIRST_ADDRESS = 0x55d0c0a01260;
+const ADDRESS_STEP = 0x40;
 
-export class AddressBook {
+export class AddressAllocator {
   readonly #addresses = new WeakMap<object, string>();
   /** The next address to assign. It is restored before a run restarts. */
-  next = FIRST;
+  next = FIRST_ADDRESS;
 
-  of(object: object): string {
+  addressOf(object: object): string {
     let address = this.#addresses.get(object);
     if (address === undefined) {
       address = `0x${this.next.toString(16)}`;
-      this.next += STEP;
+      this.next += ADDRESS_STEP;
       this.#addresses.set(object, address);
     }
     return address;

@@ -12,9 +12,9 @@ import type { Calls, Metacall } from './call.ts';
 import { operandName, registerName } from './name.ts';
 import { errorAt, type Site, type State } from './state.ts';
 
-type Binary = (a: LuaValue, b: LuaValue, site: Site) => LuaValue;
+type BinaryOperation = (a: LuaValue, b: LuaValue, site: Site) => LuaValue;
 
-function isText(value: LuaValue): value is string | number {
+function isStringOrNumber(value: LuaValue): value is string | number {
   return typeof value === 'string' || typeof value === 'number';
 }
 
@@ -22,31 +22,31 @@ export class Arithmetic {
   readonly #state: State;
   readonly #calls: Calls;
   readonly #meta: Metacall;
-  readonly add: Binary;
-  readonly sub: Binary;
-  readonly mul: Binary;
-  readonly div: Binary;
-  readonly mod: Binary;
-  readonly pow: Binary;
+  readonly add: BinaryOperation;
+  readonly sub: BinaryOperation;
+  readonly mul: BinaryOperation;
+  readonly div: BinaryOperation;
+  readonly mod: BinaryOperation;
+  readonly pow: BinaryOperation;
 
   constructor(state: State, calls: Calls, meta: Metacall) {
     this.#state = state;
     this.#calls = calls;
     this.#meta = meta;
-    this.add = this.#operator('__add', (a, b) => a + b);
-    this.sub = this.#operator('__sub', (a, b) => a - b);
-    this.mul = this.#operator('__mul', (a, b) => a * b);
-    this.div = this.#operator('__div', (a, b) => a / b);
-    this.mod = this.#operator('__mod', (a, b) => a - Math.floor(a / b) * b);
-    this.pow = this.#operator('__pow', power);
+    this.add = this.#makeOperator('__add', (a, b) => a + b);
+    this.sub = this.#makeOperator('__sub', (a, b) => a - b);
+    this.mul = this.#makeOperator('__mul', (a, b) => a * b);
+    this.div = this.#makeOperator('__div', (a, b) => a / b);
+    this.mod = this.#makeOperator('__mod', (a, b) => a - Math.floor(a / b) * b);
+    this.pow = this.#makeOperator('__pow', power);
   }
 
-  #operator(event: string, compute: (a: number, b: number) => number): Binary {
+  #makeOperator(event: string, compute: (a: number, b: number) => number): BinaryOperation {
     return (a, b, site) => {
       const left = toNumber(a);
       const right = left === undefined ? undefined : toNumber(b);
       if (left !== undefined && right !== undefined) return compute(left, right);
-      const handler = this.#handler(a, b, event);
+      const handler = this.#findMetamethod(a, b, event);
       if (handler !== undefined) return this.#meta(handler, a, b, undefined, site);
       const side = left === undefined ? 'left' : 'right';
       const name = operandName(site.proto, site.pc, side);
@@ -55,7 +55,7 @@ export class Arithmetic {
   }
 
   /** The metamethod of the first operand, or else of the second. */
-  #handler(a: LuaValue, b: LuaValue, event: string): LuaValue {
+  #findMetamethod(a: LuaValue, b: LuaValue, event: string): LuaValue {
     return this.#calls.metamethod(a, event) ?? this.#calls.metamethod(b, event);
   }
 
@@ -79,7 +79,7 @@ export class Arithmetic {
   }
 
   concatAll(values: readonly LuaValue[], site: Site): LuaValue {
-    const base = firstOperand(values, site);
+    const base = firstConcatRegister(values, site);
     let result = values.at(-1);
     for (let i = values.length - 2; i >= 0; i--) result = this.join(values[i], result, site, base + i);
     return result;
@@ -90,13 +90,13 @@ export class Arithmetic {
    * these numbers to find the name of the invalid operand.
    */
   join(a: LuaValue, b: LuaValue, site: Site, register: number): LuaValue {
-    if (isText(a) && isText(b)) {
+    if (isStringOrNumber(a) && isStringOrNumber(b)) {
       const text = `${typeof a === 'string' ? a : numberToString(a)}${typeof b === 'string' ? b : numberToString(b)}`;
       return this.#state.joined(text, site);
     }
-    const handler = this.#handler(a, b, '__concat');
+    const handler = this.#findMetamethod(a, b, '__concat');
     if (handler !== undefined) return this.#meta(handler, a, b, undefined, site);
-    const isRight = isText(a);
+    const isRight = isStringOrNumber(a);
     const name = registerName(site.proto, site.pc, isRight ? register + 1 : register);
     throw this.#calls.typeError(site, 'concatenate', isRight ? b : a, name);
   }
@@ -120,7 +120,7 @@ export class Arithmetic {
   less(a: LuaValue, b: LuaValue, site: Site | undefined): boolean {
     if (typeof a === 'number' && typeof b === 'number') return a < b;
     if (typeof a === 'string' && typeof b === 'string') return a < b;
-    const result = this.#ordered(a, b, '__lt', site);
+    const result = this.#callOrderMetamethod(a, b, '__lt', site);
     if (result === undefined) throw orderError(a, b, site);
     return result;
   }
@@ -128,15 +128,15 @@ export class Arithmetic {
   lessEqual(a: LuaValue, b: LuaValue, site: Site): boolean {
     if (typeof a === 'number' && typeof b === 'number') return a <= b;
     if (typeof a === 'string' && typeof b === 'string') return a <= b;
-    const direct = this.#ordered(a, b, '__le', site);
+    const direct = this.#callOrderMetamethod(a, b, '__le', site);
     if (direct !== undefined) return direct;
-    const reverse = this.#ordered(b, a, '__lt', site);
+    const reverse = this.#callOrderMetamethod(b, a, '__lt', site);
     if (reverse === undefined) throw orderError(a, b, site);
     return !reverse;
   }
 
   /** Calls `__lt` or `__le` if both operands have the same metamethod (call_orderTM). Otherwise returns undefined. */
-  #ordered(a: LuaValue, b: LuaValue, event: string, site: Site | undefined): boolean | undefined {
+  #callOrderMetamethod(a: LuaValue, b: LuaValue, event: string, site: Site | undefined): boolean | undefined {
     const handler = this.orderHandler(a, b, event);
     if (handler === undefined) return undefined;
     if (site === undefined) return isTruthy(first(this.#calls.fromBuiltin(handler, a, b)));
@@ -152,7 +152,7 @@ export class Arithmetic {
 }
 
 /** The register of the first value of a CONCAT. */
-export function firstOperand(values: readonly LuaValue[], site: Site): number {
+export function firstConcatRegister(values: readonly LuaValue[], site: Site): number {
   return argC(site.proto.code[site.pc] as number) - values.length + 1;
 }
 

@@ -48,7 +48,7 @@ export interface LuaHost {
   /** The value's metamethod with this name, such as `__tostring`, or nil if there is none. */
   metamethod(value: LuaValue, name: string): LuaValue;
   /** `tostring` without metamethods: `table: 0x…` for a table. */
-  rawText(value: LuaValue): string;
+  rawToString(value: LuaValue): string;
   /** `table[key]` with metamethods. */
   index(object: LuaValue, key: LuaValue): LuaValue;
   /** `a < b` with metamethods; raises "attempt to compare …". */
@@ -73,14 +73,14 @@ type Builtin = (...args: LuaValue[]) => LuaResult;
 /** Declares that a builtin returns exactly one value whenever it returns. The builtin may still raise an error. */
 export function returnsOneValue(fn: (...args: LuaValue[]) => LuaValue): Builtin {
   const marked: LuaFunction = fn;
-  marked.gives = 'value';
+  marked.resultType = 'value';
   return fn;
 }
 
 /** Declares that a builtin returns a string whenever it returns. The builtin may still raise an error. */
 export function returnsString(fn: (...args: LuaValue[]) => string): Builtin {
   const marked: LuaFunction = fn;
-  marked.gives = 'string';
+  marked.resultType = 'string';
   return fn;
 }
 
@@ -90,7 +90,7 @@ export function returnsString(fn: (...args: LuaValue[]) => string): Builtin {
  */
 export function returnsNumber(fn: (...args: LuaValue[]) => number, operation?: string): Builtin {
   const marked: LuaFunction = fn;
-  marked.gives = 'number';
+  marked.resultType = 'number';
   if (operation !== undefined) marked.operation = operation;
   return fn;
 }

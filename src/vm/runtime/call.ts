@@ -15,7 +15,7 @@ import {
   Userdata,
 } from '../value/value.ts';
 import { calleeName, iteratorName, type ValueName } from './name.ts';
-import { errorAt, failing, type Site, type State, TAIL_CALLS, TailCall } from './state.ts';
+import { errorAt, type Site, type State, TAIL_CALLS_PER_TRAMPOLINE, TailCall, withError } from './state.ts';
 
 /** The class of all generator objects, for `instanceof`. */
 export const Gen: { new (): LuaGenerator } = makeGeneratorClass();
@@ -34,7 +34,7 @@ function makeGeneratorClass(): { new (): LuaGenerator } {
 export type Metacall = (handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site) => LuaValue;
 
 /** The most consecutive tail calls that count as separate stack levels for the `level` argument of `error`. */
-const SHOWN_TAIL_CALLS = 8;
+const MAX_SHOWN_TAIL_CALLS = 8;
 
 export class Calls {
   readonly #state: State;
@@ -66,12 +66,12 @@ export class Calls {
     if (typeof callee === 'function') return callee(...args);
     const handler = this.metamethod(callee, '__call');
     if (typeof handler === 'function') return handler(callee, ...args);
-    return failing(this.typeError(site, 'call', callee, calleeName(site.proto, site.pc)), site);
+    return withError(this.typeError(site, 'call', callee, calleeName(site.proto, site.pc)), site);
   }
 
   /** Calls the iterator of a generic `for`. */
-  iterator(callee: LuaValue, state: LuaValue, control: LuaValue, site: Site): LuaResult {
-    this.#state.deepen();
+  callIterator(callee: LuaValue, state: LuaValue, control: LuaValue, site: Site): LuaResult {
+    this.#state.enterCCall();
     let result: LuaResult;
     if (typeof callee === 'function') result = callee(state, control);
     else result = this.#iteratorOf(callee, site)(callee, state, control);
@@ -80,23 +80,23 @@ export class Calls {
     return result;
   }
 
-  /** The generator form of `iterator`. */
-  iteratorGenerator(
+  /** The generator form of `callIterator`. */
+  callIteratorGenerator(
     callee: LuaValue,
     state: LuaValue,
     control: LuaValue,
     site: Site,
   ): LuaResult | LuaGenerator {
-    if (!this.#state.isResumable) return this.iterator(callee, state, control, site);
-    this.#state.deepen();
+    if (!this.#state.isResumable) return this.callIterator(callee, state, control, site);
+    this.#state.enterCCall();
     const begun =
       typeof callee === 'function'
         ? this.begin(callee, [state, control])
         : this.begin(this.#iteratorOf(callee, site), [callee, state, control]);
-    // Undo `deepen`. A builtin iterator has already finished, and for a Lua iterator `#across` increments the depth
+    // Undo `deepen`. A builtin iterator has already finished, and for a Lua iterator `#driveWithoutYield` increments the depth
     // again while it runs.
     this.#state.depth--;
-    return begun instanceof Gen || begun instanceof TailCall ? this.#across(begun) : begun;
+    return begun instanceof Gen || begun instanceof TailCall ? this.#driveWithoutYield(begun) : begun;
   }
 
   #iteratorOf(callee: LuaValue, site: Site): LuaFunction {
@@ -109,8 +109,8 @@ export class Calls {
    * Runs a started call one C-call level deeper, so that it can't yield. As in Lua 5.1, a coroutine can't yield across
    * a C call.
    */
-  *#across(begun: LuaResult | LuaGenerator): LuaGenerator {
-    this.#state.deepen();
+  *#driveWithoutYield(begun: LuaResult | LuaGenerator): LuaGenerator {
+    this.#state.enterCCall();
     const result = yield* this.drive(begun);
     this.#state.depth--;
     return result;
@@ -128,7 +128,7 @@ export class Calls {
   metacall(handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site): LuaResult {
     const state = this.#state;
     state.at = site;
-    state.deepen();
+    state.enterCCall();
     let result: LuaResult;
     if (typeof handler === 'function') result = handler(a, b, c);
     else result = this.value(handler, [a, b, c], site);
@@ -146,25 +146,25 @@ export class Calls {
 
   *#metacallGenerator(handler: LuaValue, args: LuaValue[], site: Site): GeneratorOf<LuaValue> {
     this.#state.at = site;
-    return first(yield* this.#across(this.start(handler, args, site)));
+    return first(yield* this.#driveWithoutYield(this.start(handler, args, site)));
   }
 
   /** Calls a value on behalf of a builtin (`LuaHost.call`). */
   fromBuiltin(callee: LuaValue, ...args: LuaValue[]): LuaResult {
-    return this.#deeper(callee, args);
+    return this.#callNested(callee, args);
   }
 
   /** Calls an `xpcall` handler. error/call-stack.ts recognises this method by name. */
   asHandler(handler: LuaFunction, value: LuaValue): LuaResult {
-    return this.#deeper(handler, [value]);
+    return this.#callNested(handler, [value]);
   }
 
-  #deeper(callee: LuaValue, args: LuaValue[]): LuaResult {
+  #callNested(callee: LuaValue, args: LuaValue[]): LuaResult {
     const state = this.#state;
     const at = state.at;
     state.at = undefined;
-    state.deepen(at);
-    const fn = this.callable(callee, args);
+    state.enterCCall(at);
+    const fn = this.resolveCallable(callee, args);
     let result: LuaResult = args.length === 0 ? fn() : fn(...args);
     if (Array.isArray(result)) result = this.finish(result);
     state.depth--;
@@ -175,7 +175,7 @@ export class Calls {
   /** Calls a value from outside the VM. This is the bottom of a Lua call stack. */
   fromOutside(callee: LuaValue, args: readonly LuaValue[]): LuaResult {
     // Copy the arguments only if the callee isn't a function, because `__call` then prepends to them.
-    return this.#deeper(callee, typeof callee === 'function' ? (args as LuaValue[]) : [...args]);
+    return this.#callNested(callee, typeof callee === 'function' ? (args as LuaValue[]) : [...args]);
   }
 
   /**
@@ -186,7 +186,7 @@ export class Calls {
     const state = this.#state;
     const at = state.at;
     state.at = undefined;
-    state.deepen(at);
+    state.enterCCall(at);
     let result: LuaResult = callee(a, b);
     if (Array.isArray(result)) result = this.finish(result);
     state.depth--;
@@ -196,27 +196,27 @@ export class Calls {
 
   /** Calls a value on behalf of a builtin's generator form (`LuaHost.callGenerator`). */
   *generatorFromBuiltin(callee: LuaValue, ...args: LuaValue[]): LuaGenerator {
-    return yield* this.#deeperGenerator(callee, args);
+    return yield* this.#callNestedGenerator(callee, args);
   }
 
   /** The generator form of `asHandler`. */
   *generatorAsHandler(handler: LuaFunction, value: LuaValue): LuaGenerator {
-    return yield* this.#deeperGenerator(handler, [value]);
+    return yield* this.#callNestedGenerator(handler, [value]);
   }
 
-  *#deeperGenerator(callee: LuaValue, args: LuaValue[]): LuaGenerator {
+  *#callNestedGenerator(callee: LuaValue, args: LuaValue[]): LuaGenerator {
     const state = this.#state;
     const at = state.at;
     state.at = undefined;
-    state.deepen(at);
-    const result = yield* this.drive(this.begin(this.callable(callee, args), args));
+    state.enterCCall(at);
+    const result = yield* this.drive(this.begin(this.resolveCallable(callee, args), args));
     state.depth--;
     state.at = at;
     return result;
   }
 
   /** Resolves a value to the function to call. For `__call`, the value is prepended to `args`. */
-  callable(callee: LuaValue, args: LuaValue[]): LuaFunction {
+  resolveCallable(callee: LuaValue, args: LuaValue[]): LuaFunction {
     if (typeof callee === 'function') return callee;
     const handler = this.metamethod(callee, '__call');
     if (typeof handler !== 'function') throw new LuaError(`attempt to call a ${typeName(callee)} value`);
@@ -225,7 +225,7 @@ export class Calls {
   }
 
   postpone(callee: LuaValue, args: readonly LuaValue[], site: Site): TailCall {
-    this.#state.tail = TAIL_CALLS;
+    this.#state.tail = TAIL_CALLS_PER_TRAMPOLINE;
     const call = new TailCall();
     call.callee = callee;
     call.args = args;
@@ -266,8 +266,8 @@ export class Calls {
 
   /** Starts the call that a function has returned as a `TailCall`, using the callee's generator form. */
   restart(call: TailCall): LuaResult | LuaGenerator {
-    const begun = this.#beginAgain(call);
-    return begun instanceof Gen ? this.restarted(begun as LuaGenerator, SHOWN_TAIL_CALLS) : begun;
+    const begun = this.#beginTailCall(call);
+    return begun instanceof Gen ? this.restarted(begun as LuaGenerator, MAX_SHOWN_TAIL_CALLS) : begun;
   }
 
   /**
@@ -277,14 +277,14 @@ export class Calls {
   *restarted(begun: LuaGenerator, room: number): LuaGenerator {
     let result: LuaResult | LuaGenerator = yield* begun;
     while (result instanceof TailCall) {
-      const next = this.#beginAgain(result);
+      const next = this.#beginTailCall(result);
       if (!(next instanceof Gen)) return next as LuaResult;
       result = yield* room > 1 ? this.restarted(next as LuaGenerator, room - 1) : (next as LuaGenerator);
     }
     return result;
   }
 
-  #beginAgain(call: TailCall): LuaResult | LuaGenerator {
+  #beginTailCall(call: TailCall): LuaResult | LuaGenerator {
     this.#state.at = call.site;
     if (call.error !== undefined) throw call.error;
     return this.start(call.callee, [...call.args], call.site as Site);

@@ -9,7 +9,7 @@ import type { ChunkRegistry } from '../error/call-stack.ts';
 import { power } from '../libm/power.ts';
 import type { FixedGlobals } from '../value/fixed-globals.ts';
 import { Handover, type LuaFunction, type LuaResult, LuaTable, type LuaValue, NONE } from '../value/value.ts';
-import { Access, extraArguments, setLaidOut, setList, setVarargs } from './access.ts';
+import { extraArguments, setLaidOut, setList, setVarargs, TableAccess } from './access.ts';
 import { Arithmetic, prepareFor } from './arithmetic.ts';
 import { Calls, Gen } from './call.ts';
 import { generatorComparison } from './generator-comparison.ts';
@@ -18,7 +18,7 @@ import { Box, MAX_NESTING, type Site, type State, TailCall } from './state.ts';
 export interface Runtime {
   readonly state: State;
   readonly calls: Calls;
-  readonly access: Access;
+  readonly access: TableAccess;
   readonly arithmetic: Arithmetic;
 }
 
@@ -27,7 +27,7 @@ export function makeRuntime(state: State): Runtime {
   return {
     state,
     calls,
-    access: new Access(calls, state, calls.meta),
+    access: new TableAccess(calls, state, calls.meta),
     arithmetic: new Arithmetic(state, calls, calls.meta),
   };
 }
@@ -84,7 +84,7 @@ function plainBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings {
     lessEqual: (a: LuaValue, b: LuaValue, site: Site) => arithmetic.lessEqual(a, b, site),
     concatAll: (values: readonly LuaValue[], site: Site) => arithmetic.concatAll(values, site),
     callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
-      calls.iterator(callee, a, b, site),
+      calls.callIterator(callee, a, b, site),
   };
 }
 
@@ -93,11 +93,11 @@ function generatorBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings
   const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
   return {
     ...commonBindings(runtime, inlined),
-    ...accessBindings(new Access(calls, state, calls.metaGenerator)),
+    ...accessBindings(new TableAccess(calls, state, calls.metaGenerator)),
     ...arithmeticBindings(arithmetic),
     ...generatorComparison({ state, calls, arithmetic, plain: runtime.arithmetic }),
     callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
-      calls.iteratorGenerator(callee, a, b, site),
+      calls.callIteratorGenerator(callee, a, b, site),
   };
 }
 
@@ -132,7 +132,7 @@ function commonBindings({ state, calls, access }: Runtime, inlined: InlinedBuilt
   };
 }
 
-function accessBindings(access: Access): Bindings {
+function accessBindings(access: TableAccess): Bindings {
   return {
     indexNil: (site: Site) => access.indexNil(site),
     getField: (object: LuaValue, key: string, hash: number, site: Site) =>

@@ -3,7 +3,7 @@
  * several values. Each returns either its result or a generator that produces it.
  */
 import { type GeneratorOf, isTruthy, type LuaTable, type LuaValue } from '../value/value.ts';
-import { type Arithmetic, firstOperand } from './arithmetic.ts';
+import { type Arithmetic, firstConcatRegister } from './arithmetic.ts';
 import { type Calls, Gen } from './call.ts';
 import type { Site, State } from './state.ts';
 
@@ -33,7 +33,7 @@ export function generatorComparison({
   }
 
   function* joined(values: readonly LuaValue[], site: Site): GeneratorOf<LuaValue> {
-    const base = firstOperand(values, site);
+    const base = firstConcatRegister(values, site);
     let result = values.at(-1);
     for (let i = values.length - 2; i >= 0; i--) {
       const value: unknown = arithmetic.join(values[i], result, site, base + i);

@@ -7,12 +7,12 @@ import { first, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../v
 import type { LuaHost } from './builtin.ts';
 
 /** The maximum length of an `__index` chain (MAXTAGLOOP in lvm.c). */
-const MAX_CHAIN = 100;
+const MAX_METAMETHOD_CHAIN = 100;
 
 /** `object[key]` in a generator. */
 export function* indexGenerator(host: LuaHost, object: LuaValue, key: LuaValue): GeneratorOf<LuaValue> {
   let holder = object;
-  for (let i = 0; i < MAX_CHAIN && holder instanceof LuaTable; i++) {
+  for (let i = 0; i < MAX_METAMETHOD_CHAIN && holder instanceof LuaTable; i++) {
     const value = holder.get(key);
     if (value !== undefined || holder.metatable === undefined) return value;
     const handler = host.metamethod(holder, '__index');

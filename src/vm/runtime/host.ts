@@ -15,24 +15,24 @@ import {
   typeName,
   Userdata,
 } from '../value/value.ts';
-import { AddressBook } from './address.ts';
+import { AddressAllocator } from './address.ts';
 import type { DualFormBuiltin, Library, LuaHost } from './builtin.ts';
 import type { Runtime } from './code-environment.ts';
 import type { State } from './state.ts';
 
 /**
  * When a builtin charges more than this many units of fuel at once, the VM checks that enough heap is free, because the
- * builtin may be about to allocate `UNIT_BYTES` bytes per unit.
+ * builtin may be about to allocate `BYTES_PER_FUEL_UNIT` bytes per unit.
  */
-const LARGE_UNITS = 2 ** 17;
-const UNIT_BYTES = 16;
+const HEAP_CHECK_FUEL_THRESHOLD = 2 ** 17;
+const BYTES_PER_FUEL_UNIT = 16;
 /** Fuel cost of compiling a chunk: a fixed amount, plus an amount per byte. */
 const COMPILE_FUEL = 2000;
-const BYTE_FUEL = 20;
+const COMPILE_FUEL_PER_BYTE = 20;
 
 export class Host implements LuaHost {
   readonly runtime: Runtime;
-  readonly #addresses = new AddressBook();
+  readonly #addresses = new AddressAllocator();
   readonly #state: State;
 
   constructor(runtime: Runtime) {
@@ -76,7 +76,7 @@ export class Host implements LuaHost {
    * Creates a builtin that has both a plain and a generator implementation. The generator belongs to this VM and is
    * stored as a property of the plain function, so the same plain function must not be passed to several VMs.
    */
-  twoForms({ plain, generator }: DualFormBuiltin): LuaFunction {
+  makeDualFormBuiltin({ plain, generator }: DualFormBuiltin): LuaFunction {
     if ((plain as LuaFunction).isBuiltin)
       throw new Error("A builtin with two forms can't be shared between VMs");
     const marked = this.builtin(plain);
@@ -85,16 +85,18 @@ export class Host implements LuaHost {
   }
 
   /** Builds a library's table, preallocated as luaL_register does in C. */
-  library(members: Library): LuaTable {
+  makeLibraryTable(members: Library): LuaTable {
     const names = Object.keys(members);
     const table = new LuaTable(0, names.length);
-    for (const name of names) table.set(name, this.member(members[name]));
+    for (const name of names) table.set(name, this.toLuaMember(members[name]));
     return table;
   }
 
-  member(member: LuaValue | DualFormBuiltin): LuaValue {
+  toLuaMember(member: LuaValue | DualFormBuiltin): LuaValue {
     if (typeof member === 'function') return member.generator === undefined ? this.builtin(member) : member;
-    return typeof member === 'object' && 'plain' in member ? this.twoForms(member) : (member as LuaValue);
+    return typeof member === 'object' && 'plain' in member
+      ? this.makeDualFormBuiltin(member)
+      : (member as LuaValue);
   }
 
   metatableOf(value: LuaValue): LuaTable | undefined {
@@ -105,16 +107,16 @@ export class Host implements LuaHost {
     return this.runtime.calls.metamethod(value, name);
   }
 
-  rawText(value: LuaValue): string {
+  rawToString(value: LuaValue): string {
     if (typeof value === 'string') return value;
     if (typeof value === 'number') return numberToString(value);
     if (value === undefined || typeof value === 'boolean') return value === undefined ? 'nil' : String(value);
     if (value instanceof Userdata) return `userdata: ${value.address}`;
-    return `${value instanceof Coroutine ? 'thread' : typeName(value)}: ${this.#addresses.of(value)}`;
+    return `${value instanceof Coroutine ? 'thread' : typeName(value)}: ${this.#addresses.addressOf(value)}`;
   }
 
   index(object: LuaValue, key: LuaValue): LuaValue {
-    return this.runtime.access.forBuiltin(object, key);
+    return this.runtime.access.getForBuiltin(object, key);
   }
 
   lessThan(a: LuaValue, b: LuaValue): boolean {
@@ -129,7 +131,7 @@ export class Host implements LuaHost {
   }
 
   dump(fn: LuaFunction): string {
-    const { proto } = this.#state.insidesOf(fn).unit;
+    const { proto } = this.#state.inspectClosure(fn).unit;
     return dumpFunction(proto, this.chargeCompiling());
   }
 
@@ -140,12 +142,12 @@ export class Host implements LuaHost {
   /** Call this before compiling a chunk. Returns the callback that charges fuel as the source is scanned. */
   chargeCompiling(): ChargeFuel {
     this.charge(COMPILE_FUEL);
-    return (bytes) => this.charge(BYTE_FUEL * bytes);
+    return (bytes) => this.charge(COMPILE_FUEL_PER_BYTE * bytes);
   }
 
   charge(units: number): void {
     const state = this.#state;
-    if (units > LARGE_UNITS) checkHeapRoom(units * UNIT_BYTES);
+    if (units > HEAP_CHECK_FUEL_THRESHOLD) checkHeapRoom(units * BYTES_PER_FUEL_UNIT);
     state.fuel -= units;
     if (state.fuel < 0) state.spend();
   }

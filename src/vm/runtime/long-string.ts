@@ -28,7 +28,7 @@ const SMALL_PARENT_LENGTH = 1024;
 const MAX_PARENT_RATIO = 8;
 
 /** Copies a small substring of a large string, so that it doesn't keep the large one in memory. */
-export function detached(part: string, wholeLength: number): string {
+export function detachSubstring(part: string, wholeLength: number): string {
   if (
     part.length < MIN_SLICED_LENGTH ||
     wholeLength <= SMALL_PARENT_LENGTH ||

@@ -21,7 +21,7 @@ function localName(proto: Proto, n: number, pc: number): string | undefined {
 }
 
 /** Whether an instruction writes a register. TEST counts as a write, as in Lua 5.1's opcode table. */
-function writes(instruction: number, register: number): boolean {
+function writesRegister(instruction: number, register: number): boolean {
   const a = argA(instruction);
   switch (opOf(instruction)) {
     case OP.LOADNIL:
@@ -57,14 +57,14 @@ function writes(instruction: number, register: number): boolean {
 }
 
 /** The last instruction before `end` that wrote the register, following forward jumps (symbexec). */
-function lastWrite(proto: Proto, end: number, register: number): number {
+function findLastWrite(proto: Proto, end: number, register: number): number {
   let last = -1;
   for (let pc = 0; pc < end; pc++) {
     const instruction = proto.code[pc] as number;
     if (opOf(instruction) === OP.JMP) {
       const target = pc + 1 + argSBx(instruction);
       if (pc < target && target <= end) pc = target - 1;
-    } else if (writes(instruction, register)) last = pc;
+    } else if (writesRegister(instruction, register)) last = pc;
   }
   return last;
 }
@@ -88,7 +88,7 @@ function globalName(proto: Proto, pc: number): string {
 export function registerName(proto: Proto, pc: number, register: number): ValueName | undefined {
   const local = localName(proto, register + 1, pc);
   if (local !== undefined) return { kind: 'local', name: local };
-  const at = lastWrite(proto, pc, register);
+  const at = findLastWrite(proto, pc, register);
   if (at < 0) return undefined;
   const instruction = proto.code[at] as number;
   switch (opOf(instruction)) {

@@ -6,7 +6,7 @@ import { isRangeError } from '../../base/error.ts';
 import type { Proto } from '../code/proto.ts';
 import { ChunkRegistry, type HandledError, siteOfLevel } from '../error/call-stack.ts';
 import { LuaError, type LuaPosition, StackRecorder, Unwind } from '../error/error.ts';
-import { ConsStrings, SHORT_TEXT } from '../value/cons-string.ts';
+import { ConsStringBudget, MAX_UNTRACKED_LENGTH } from '../value/cons-string.ts';
 import { FixedGlobals } from '../value/fixed-globals.ts';
 import {
   type Coroutine,
@@ -69,7 +69,7 @@ export class TailCall extends Array<LuaValue> {
  * Wraps an error so that it can be returned instead of thrown. `site` is the call site of the running builtin, or the
  * site of the operation that failed.
  */
-export function failing(error: LuaError, site: Site | undefined): TailCall {
+export function withError(error: LuaError, site: Site | undefined): TailCall {
   const call = new TailCall();
   call.error = error;
   call.site = site;
@@ -89,33 +89,33 @@ export interface ClosureInternals {
 }
 
 /** The amount of fuel per refill when no limit applies. */
-export const FUEL = 2 ** 30;
+export const DEFAULT_FUEL = 2 ** 30;
 
 /** Number of instructions per unit of fuel. */
-const FUEL_INSTRUCTIONS = 32;
+const INSTRUCTIONS_PER_FUEL_UNIT = 32;
 
 /** The fuel cost of a function call or loop iteration with this many instructions. */
 export function fuelFor(instructions: number): number {
-  return Math.max(1, Math.ceil(instructions / FUEL_INSTRUCTIONS));
+  return Math.max(1, Math.ceil(instructions / INSTRUCTIONS_PER_FUEL_UNIT));
 }
 
 /** After this many tail calls, one is returned to the caller to execute (a trampoline), which unwinds the JS stack. */
-export const TAIL_CALLS = 200;
+export const TAIL_CALLS_PER_TRAMPOLINE = 200;
 
 /** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `Handover`). */
 export const MAX_NESTING = 200;
 
 /** LUAI_MAXCCALLS: the maximum depth of "C calls", which are calls made by builtins and metamethods. */
-export const MAX_DEPTH = 200;
+export const MAX_C_CALL_DEPTH = 200;
 /** The maximum C-call depth while an error handler runs (LUA_ERRERR in luaD_call). */
-export const MAX_HANDLER_DEPTH = MAX_DEPTH + MAX_DEPTH / 8;
+export const MAX_HANDLER_DEPTH = MAX_C_CALL_DEPTH + MAX_C_CALL_DEPTH / 8;
 
 export class State {
   /** Decremented by every call and loop iteration. When it drops below zero, `spend` is called. */
-  fuel = FUEL;
+  fuel = DEFAULT_FUEL;
   /** The site of the current call, or undefined if the caller is a builtin. */
   at: Site | undefined = undefined;
-  tail = TAIL_CALLS;
+  tail = TAIL_CALLS_PER_TRAMPOLINE;
   /** The current C-call depth: nested calls made by builtins and metamethods. */
   depth = 0;
   /** The current depth of nested generators on this JS stack. */
@@ -123,25 +123,25 @@ export class State {
   /** Resumable mode: all functions run as generators, so the run can pause at any fuel check (see thread.ts). */
   isResumable = false;
   /** If this is set while a run is paused, it is thrown when the run resumes, which terminates the run. */
-  ending: Unwind | undefined = undefined;
+  pendingUnwind: Unwind | undefined = undefined;
   current: Coroutine | undefined = undefined;
   /** The globals table, preallocated to the same size as in C Lua. */
   readonly globals = new LuaTable(0, 2);
   readonly stringMetatable = new LuaTable();
   readonly fixedGlobals = new FixedGlobals(this.globals, this.stringMetatable);
-  readonly consStrings = new ConsStrings();
+  readonly consStrings = new ConsStringBudget();
   readonly recorder = new StackRecorder();
   readonly chunks = new ChunkRegistry<Site>();
   /**
    * While an `xpcall` handler runs, the call stack of the code that raised the error. If handlers are nested, it
    * belongs to the innermost one. Undefined outside a handler.
    */
-  handled: HandledError | undefined = undefined;
+  handledError: HandledError | undefined = undefined;
   /**
    * Called when the fuel runs out. Returns more fuel, or throws an `Unwind`. In a sliced run, returning 0 ends the
    * slice.
    */
-  onFuel: () => number = () => FUEL;
+  onFuel: () => number = () => DEFAULT_FUEL;
   /**
    * Called when the JS stack overflows. Returns an `Unwind` to end the run, or undefined to raise Lua's "stack
    * overflow".
@@ -170,7 +170,7 @@ export class State {
    * unit of fuel per 16 bytes.
    */
   joined(text: string, at: Site | undefined = this.at): string {
-    if (text.length <= SHORT_TEXT || !this.consStrings.isTooMuch(text)) return text;
+    if (text.length <= MAX_UNTRACKED_LENGTH || !this.consStrings.exceedsBudget(text)) return text;
     this.fuel -= text.length >> 4;
     if (this.fuel < 0) this.spend(at);
     return text;
@@ -190,15 +190,15 @@ export class State {
    * @throws Unwind if the run has been terminated
    */
   wake(at: Site): void {
-    const { ending } = this;
-    if (ending === undefined) return;
-    this.ending = undefined;
-    ending.position ??= at.position;
-    throw ending;
+    const { pendingUnwind } = this;
+    if (pendingUnwind === undefined) return;
+    this.pendingUnwind = undefined;
+    pendingUnwind.position ??= at.position;
+    throw pendingUnwind;
   }
 
   /**
-   * Called on function entry when the fuel has run out. Returns true if `insidesOf` is inspecting the closure, in which
+   * Called on function entry when the fuel has run out. Returns true if `inspectClosure` is inspecting the closure, in which
    * case the function must return without running.
    */
   enter(unit: Unit, upvalues: readonly Box[]): boolean {
@@ -214,7 +214,7 @@ export class State {
   /** Returns a function's generator form, creating it on first use. Returns null for a builtin with only one form. */
   generatorOf(fn: LuaFunction): ((...args: LuaValue[]) => LuaGenerator) | null {
     if (fn.generator !== undefined) return fn.generator;
-    const { unit, upvalues } = this.insidesOf(fn);
+    const { unit, upvalues } = this.inspectClosure(fn);
     return (fn.generator = unit.makeGenerator(upvalues));
   }
 
@@ -222,7 +222,7 @@ export class State {
    * Returns the `Unit` and upvalues of a Lua closure (not a builtin). Only the closure itself can reach them, so it is
    * called with no fuel left. It then passes them to `enter` and returns without running.
    */
-  insidesOf(fn: LuaFunction): ClosureInternals {
+  inspectClosure(fn: LuaFunction): ClosureInternals {
     const fuel = this.fuel;
     this.fuel = 0;
     this.#isInspecting = true;
@@ -239,9 +239,9 @@ export class State {
    * `depth`.
    * @param caller the builtin's call site, which becomes the error's position but isn't part of its message
    */
-  deepen(caller?: Site): void {
-    if (++this.depth < MAX_DEPTH) return;
-    if (this.depth === MAX_DEPTH) {
+  enterCCall(caller?: Site): void {
+    if (++this.depth < MAX_C_CALL_DEPTH) return;
+    if (this.depth === MAX_C_CALL_DEPTH) {
       const error = new LuaError('C stack overflow', 'position');
       error.position = caller?.position;
       throw error;
@@ -250,22 +250,22 @@ export class State {
   }
 
   /**
-   * Like `deepen`, for `coroutine.resume`. lua_resume allows one more level than a call does, and its error has no
+   * Like `enterCCall`, for `coroutine.resume`. lua_resume allows one more level than a call does, and its error has no
    * position.
    */
-  deepenByResume(): void {
-    if (this.depth >= MAX_DEPTH) throw new LuaError('C stack overflow');
+  enterCCallForResume(): void {
+    if (this.depth >= MAX_C_CALL_DEPTH) throw new LuaError('C stack overflow');
     this.depth++;
   }
 
   /** Converts a caught exception to a finished Lua error. Rethrows anything else, such as an `Unwind`. */
-  caught(thrown: unknown): LuaError {
-    if (thrown instanceof LuaError) return this.settle(thrown);
+  toLuaError(thrown: unknown): LuaError {
+    if (thrown instanceof LuaError) return this.finalizeError(thrown);
     if (isRangeError(thrown)) {
       const isStack = thrown.message.includes('call stack');
       const unwind = isStack ? this.onOverflow() : undefined;
       if (unwind !== undefined) throw unwind;
-      return this.settle(
+      return this.finalizeError(
         new LuaError(isStack ? 'stack overflow' : 'not enough memory', isStack ? 'position' : 'nothing'),
       );
     }
@@ -274,23 +274,24 @@ export class State {
 
   /**
    * Converts an exception that is leaving the VM to a finished Lua error. If the exception can't be converted, it is
-   * returned, whereas `caught` would rethrow it.
+   * returned, whereas `toLuaError` would rethrow it.
    */
-  leaving(thrown: unknown): unknown {
+  toOutgoingError(thrown: unknown): unknown {
     try {
-      return this.caught(thrown);
+      return this.toLuaError(thrown);
     } catch (other) {
       return other;
     }
   }
 
   /** Finishes an error's message by adding the position and, for a bad argument, the function's name. */
-  settle(error: LuaError): LuaError {
+  finalizeError(error: LuaError): LuaError {
     const site = this.at;
     if (error.position === undefined && site !== undefined) error.position = site.position;
-    if (error.pending === 'argument') error.value = this.#nameArgument(error.value as string, error.argument);
-    if (error.pending !== 'nothing') error.value = `${this.where(site)}${String(error.value)}`;
-    error.pending = 'nothing';
+    if (error.pendingPrefix === 'argument')
+      error.value = this.#formatBadArgument(error.value as string, error.argument);
+    if (error.pendingPrefix !== 'nothing') error.value = `${this.where(site)}${String(error.value)}`;
+    error.pendingPrefix = 'nothing';
     return error;
   }
 
@@ -308,7 +309,7 @@ export class State {
   }
 
   /** Builds a "bad argument" message with the name that the caller used for the function (luaL_argerror). */
-  #nameArgument(message: string, argument: number): string {
+  #formatBadArgument(message: string, argument: number): string {
     const callee = this.at && calleeName(this.at.proto, this.at.pc);
     if (callee === undefined) return `bad argument #${argument} to '?' (${message})`;
     if (callee.kind !== 'method') return `bad argument #${argument} to '${callee.name}' (${message})`;
@@ -324,6 +325,6 @@ export class State {
 export function errorAt(site: Site, message: string): LuaError {
   const error = new LuaError(site.prefix + message);
   error.position = site.position;
-  error.isOfOperation = true;
+  error.isFromOperation = true;
   return error;
 }

@@ -15,7 +15,7 @@ import {
   listOf,
 } from '../value/value.ts';
 import { type Calls, Gen } from './call.ts';
-import { failing, MAX_NESTING, type State, TailCall } from './state.ts';
+import { MAX_NESTING, type State, TailCall, withError } from './state.ts';
 
 /**
  * The maximum number of generators in a thread. Each generator holds up to `MAX_NESTING` calls, so a thread can reach
@@ -27,15 +27,15 @@ const MAX_FRAMES = 100;
 const RESUME_FUEL = 30;
 
 /** The result of coroutine.resume. */
-export type Resumed =
+export type ResumeResult =
   | { readonly ok: true; readonly values: readonly LuaValue[] }
   | { readonly ok: false; readonly error: LuaError };
 
 /** The VM state to restore when a coroutine yields or ends. */
-type Outer = Pick<State, 'at' | 'depth' | 'current' | 'nesting'>;
+type SavedThreadState = Pick<State, 'at' | 'depth' | 'current' | 'nesting'>;
 
 /** Returned by `advance` when a time slice ends. */
-export const TICK = Symbol('tick');
+export const SLICE_ENDED = Symbol('tick');
 
 export class Threads {
   readonly #state: State;
@@ -46,34 +46,34 @@ export class Threads {
     this.#calls = calls;
   }
 
-  resume(coroutine: Coroutine, args: readonly LuaValue[]): Resumed {
-    if (coroutine.status !== 'suspended') return notSuspended(coroutine);
+  resume(coroutine: Coroutine, args: readonly LuaValue[]): ResumeResult {
+    if (coroutine.status !== 'suspended') return notSuspendedError(coroutine);
     const outer = this.#enter(coroutine);
     try {
-      this.#state.deepenByResume();
+      this.#state.enterCCallForResume();
       coroutine.depth = this.#state.depth;
       return { ok: true, values: this.advance(coroutine, args) as readonly LuaValue[] };
     } catch (thrown) {
       coroutine.status = 'dead';
-      return { ok: false, error: this.#state.caught(thrown) };
+      return { ok: false, error: this.#state.toLuaError(thrown) };
     } finally {
       this.#leave(coroutine, outer);
     }
   }
 
   /** The generator form of `resume`, which can pause while the coroutine runs. */
-  *resumeGenerator(coroutine: Coroutine, args: readonly LuaValue[]): Generator<undefined, Resumed> {
-    if (coroutine.status !== 'suspended') return notSuspended(coroutine);
+  *resumeGenerator(coroutine: Coroutine, args: readonly LuaValue[]): Generator<undefined, ResumeResult> {
+    if (coroutine.status !== 'suspended') return notSuspendedError(coroutine);
     const outer = this.#enter(coroutine);
     try {
-      this.#state.deepenByResume();
+      this.#state.enterCCallForResume();
       coroutine.depth = this.#state.depth;
       let step = this.advance(coroutine, args);
-      for (; step === TICK; step = this.advance(coroutine, undefined)) yield;
+      for (; step === SLICE_ENDED; step = this.advance(coroutine, undefined)) yield;
       return { ok: true, values: step };
     } catch (thrown) {
       coroutine.status = 'dead';
-      return { ok: false, error: this.#state.caught(thrown) };
+      return { ok: false, error: this.#state.toLuaError(thrown) };
     } finally {
       this.#leave(coroutine, outer);
     }
@@ -94,7 +94,7 @@ export class Threads {
   }
 
   /** Makes a coroutine the running one. Returns what `#leave` restores. */
-  #enter(coroutine: Coroutine): Outer {
+  #enter(coroutine: Coroutine): SavedThreadState {
     const state = this.#state;
     const { at, depth, current, nesting } = state;
     state.fuel -= RESUME_FUEL;
@@ -106,7 +106,7 @@ export class Threads {
     return { at, depth, current, nesting };
   }
 
-  #leave(coroutine: Coroutine, { at, depth, current, nesting }: Outer): void {
+  #leave(coroutine: Coroutine, { at, depth, current, nesting }: SavedThreadState): void {
     const state = this.#state;
     if (current !== undefined) current.status = 'running';
     coroutine.nesting = state.nesting;
@@ -117,7 +117,10 @@ export class Threads {
   }
 
   /** Runs a thread until it yields or returns, and returns the values. Returns TICK if the time slice ends first. */
-  advance(thread: Coroutine, values: readonly LuaValue[] | undefined): readonly LuaValue[] | typeof TICK {
+  advance(
+    thread: Coroutine,
+    values: readonly LuaValue[] | undefined,
+  ): readonly LuaValue[] | typeof SLICE_ENDED {
     let send: LuaResult | undefined = values;
     if (!thread.isStarted) {
       thread.isStarted = true;
@@ -136,7 +139,7 @@ export class Threads {
         send = undefined;
         if (step.done) send = this.#pop(thread, step.value);
         else if (step.value instanceof Handover) send = this.#push(thread, step.value.generator);
-        else if (step.value === undefined) return TICK;
+        else if (step.value === undefined) return SLICE_ENDED;
         else {
           thread.status = 'suspended';
           return step.value;
@@ -171,13 +174,13 @@ export class Threads {
 
   /** Passes an error to the waiting generator. If there is none, the thread fails with it. */
   #fail(thread: Coroutine, thrown: unknown): LuaResult {
-    const error = this.#state.caught(thrown);
+    const error = this.#state.toLuaError(thrown);
     if (thread.frames.length === 0) throw error;
     this.#state.nesting = MAX_NESTING + 1;
-    return failing(error, this.#state.at);
+    return withError(error, this.#state.at);
   }
 }
 
-function notSuspended(coroutine: Coroutine): Resumed {
+function notSuspendedError(coroutine: Coroutine): ResumeResult {
   return { ok: false, error: new LuaError(`cannot resume ${coroutine.status} coroutine`) };
 }

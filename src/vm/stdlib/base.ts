@@ -4,12 +4,12 @@
  */
 import { untilNul } from '../../base/error-reply.ts';
 import { badArgument, LuaError, raise } from '../error/error.ts';
-import { nextEntry, READONLY } from '../runtime/access.ts';
+import { nextEntry, READONLY_MESSAGE } from '../runtime/access.ts';
 import { checkInteger, checkString, checkTable, optInteger } from '../runtime/argument.ts';
 import { type Library, returnsOneValue, returnsString } from '../runtime/builtin.ts';
 import type { InlinedBuiltins } from '../runtime/code-environment.ts';
 import type { Host } from '../runtime/host.ts';
-import { failing, type State } from '../runtime/state.ts';
+import { type State, withError } from '../runtime/state.ts';
 import { numberToString, toNumber } from '../value/number.ts';
 import {
   first,
@@ -54,25 +54,25 @@ function assert(state: State, args: readonly LuaValue[]): LuaResult {
   const value = checkAny(1, args);
   if (value !== undefined && value !== false) return args.length === 1 ? value : args;
   const message = args[1] === undefined ? 'assertion failed!' : untilNul(checkString(2, args[1]));
-  return failing(new LuaError(message, 'position'), state.at);
+  return withError(new LuaError(message, 'position'), state.at);
 }
 
 function error(state: State, value: LuaValue, levelArgument: LuaValue): LuaResult {
   const level = optInteger(2, levelArgument, 1) | 0;
   if ((typeof value !== 'string' && typeof value !== 'number') || level < 1)
-    return failing(new LuaError(value), state.at);
+    return withError(new LuaError(value), state.at);
   const text = typeof value === 'string' ? value : numberToString(value);
-  if (level === 1) return failing(new LuaError(text, 'position'), state.at);
-  return failing(new LuaError(`${state.whereLevel(level)}${text}`), state.at);
+  if (level === 1) return withError(new LuaError(text, 'position'), state.at);
+  return withError(new LuaError(`${state.whereLevel(level)}${text}`), state.at);
 }
 
-const OPTIONS = ['stop', 'restart', 'collect', 'count', 'step', 'setpause', 'setstepmul'];
+const GC_OPTIONS = ['stop', 'restart', 'collect', 'count', 'step', 'setpause', 'setstepmul'];
 /** The result of `collectgarbage('count')`. It is a plausible constant, because memory isn't measured per VM. */
 const MEMORY_KIB = 42;
 
 function collectGarbage(option: LuaValue): LuaValue {
   const name = option === undefined ? 'collect' : checkString(1, option);
-  if (!OPTIONS.includes(name)) badArgument(1, `invalid option '${untilNul(name)}'`);
+  if (!GC_OPTIONS.includes(name)) badArgument(1, `invalid option '${untilNul(name)}'`);
   if (name === 'count') return MEMORY_KIB;
   return name === 'step' ? true : 0;
 }
@@ -89,7 +89,7 @@ function setMetatable(...args: LuaValue[]): LuaValue {
     badArgument(2, 'nil or table expected');
   }
   if (table.metatable?.get('__metatable') !== undefined) raise('cannot change a protected metatable');
-  if (table.readonly) throw new LuaError(READONLY);
+  if (table.readonly) throw new LuaError(READONLY_MESSAGE);
   table.metatable = metatable as LuaTable | undefined;
   return table;
 }
@@ -98,7 +98,7 @@ function rawSet(...args: LuaValue[]): LuaValue {
   const table = checkTable(1, args[0], args.length);
   const key = checkAny(2, args);
   checkAny(3, args);
-  if (table.readonly) throw new LuaError(READONLY);
+  if (table.readonly) throw new LuaError(READONLY_MESSAGE);
   if (key === undefined) throw new LuaError('table index is nil');
   if (Number.isNaN(key)) throw new LuaError('table index is NaN');
   table.set(key, args[2]);
@@ -151,7 +151,7 @@ function parseInBase(text: string, base: number): LuaValue {
   return Number(match[1] === '-' ? BigInt.asUintN(64, -clipped) : clipped);
 }
 
-function toNumberIn(value?: LuaValue, inBase?: LuaValue): LuaValue {
+function toNumberInBase(value?: LuaValue, inBase?: LuaValue): LuaValue {
   const base = inBase === undefined ? 10 : optInteger(2, inBase, 10) | 0;
   if (base === 10) {
     // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
@@ -164,7 +164,7 @@ function toNumberIn(value?: LuaValue, inBase?: LuaValue): LuaValue {
 }
 
 /** `unpack` charges the VM's fuel budget only if it returns more than this many values. */
-const MAX_FREE_VALUES = 64;
+const MAX_UNCHARGED_VALUES = 64;
 
 function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaValue) => LuaResult {
   return function unpack(list, from, to) {
@@ -175,7 +175,7 @@ function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaVa
     if (start > end) return NONE;
     const given = to !== undefined ? 3 : from !== undefined ? 2 : 1;
     if (end - start + 1 + given > MAX_STACK) return raise('too many results to unpack');
-    if (end - start > MAX_FREE_VALUES) state.fuel -= end - start;
+    if (end - start > MAX_UNCHARGED_VALUES) state.fuel -= end - start;
     const { array } = table;
     if (start > 0 && end < array.length) return array.slice(start, end + 1);
     const results: LuaValue[] = [];
@@ -187,15 +187,15 @@ function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaVa
 function* toStringGenerator(host: Host, args: readonly LuaValue[]): LuaGenerator {
   const value = checkAny(1, args);
   const handler = host.metamethod(value, '__tostring');
-  return handler === undefined ? host.rawText(value) : yield* host.callGenerator(handler, value);
+  return handler === undefined ? host.rawToString(value) : yield* host.callGenerator(handler, value);
 }
 
-function toText(host: Host, args: readonly LuaValue[]): LuaValue {
+function toStringBuiltin(host: Host, args: readonly LuaValue[]): LuaValue {
   const value = checkAny(1, args);
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return numberToString(value);
   const handler = host.metamethod(value, '__tostring');
-  if (handler === undefined) return host.rawText(value);
+  if (handler === undefined) return host.rawToString(value);
   return first(host.call(handler, value));
 }
 
@@ -221,9 +221,9 @@ export function baseLibrary(host: Host, inlined: Omit<InlinedBuiltins, 'yield'>)
     rawset: returnsOneValue(rawSet),
     select: inlined.select,
     setmetatable: returnsOneValue(setMetatable),
-    tonumber: returnsOneValue(toNumberIn),
+    tonumber: returnsOneValue(toNumberInBase),
     tostring: {
-      plain: returnsOneValue((...args) => toText(host, args)),
+      plain: returnsOneValue((...args) => toStringBuiltin(host, args)),
       generator: (...args) => toStringGenerator(host, args),
     },
     type: returnsString(function type(value?: LuaValue) {

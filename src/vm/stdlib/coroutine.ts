@@ -4,7 +4,7 @@
 import { badArgument, LuaError } from '../error/error.ts';
 import type { Library } from '../runtime/builtin.ts';
 import type { Host } from '../runtime/host.ts';
-import type { Resumed, Threads } from '../runtime/thread.ts';
+import type { ResumeResult, Threads } from '../runtime/thread.ts';
 import { numberToString } from '../value/number.ts';
 import {
   Coroutine,
@@ -25,7 +25,7 @@ function checkBody(value: LuaValue): LuaFunction {
 
 function wrap(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
   const coroutine = new Coroutine(body);
-  return host.twoForms({
+  return host.makeDualFormBuiltin({
     plain: (...args) => valuesOf(threads.resume(coroutine, args)),
     *generator(...args): LuaGenerator {
       return valuesOf(yield* threads.resumeGenerator(coroutine, args));
@@ -36,14 +36,14 @@ function wrap(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
 /**
  * Returns the yielded or returned values for `coroutine.wrap`. Rethrows an error with the caller's position prepended.
  */
-function valuesOf(resumed: Resumed): LuaResult {
+function valuesOf(resumed: ResumeResult): LuaResult {
   if (resumed.ok) return resumed.values;
   const { value } = resumed.error;
   if (typeof value === 'number') throw new LuaError(numberToString(value), 'position');
   throw new LuaError(value, typeof value === 'string' ? 'position' : 'nothing');
 }
 
-function statusAndValues(resumed: Resumed): LuaResult {
+function statusAndValues(resumed: ResumeResult): LuaResult {
   return resumed.ok ? [true, ...resumed.values] : [false, resumed.error.value];
 }
 
@@ -51,15 +51,15 @@ function* yieldGenerator(args: readonly LuaValue[]): LuaGenerator {
   return (yield args) as LuaResult;
 }
 
-function refuseYield(): never {
+function throwCannotYield(): never {
   throw new LuaError('attempt to yield across metamethod/C-call boundary');
 }
 
 /** Creates `coroutine.yield`. Generator code recognises it by identity and yields inline (see compile/call.ts). */
 export function makeYield(host: Host, threads: Threads): LuaFunction {
-  const fn = host.twoForms({
-    plain: () => refuseYield(),
-    generator: (...args) => (threads.mayYield ? yieldGenerator(args) : refuseYield()),
+  const fn = host.makeDualFormBuiltin({
+    plain: () => throwCannotYield(),
+    generator: (...args) => (threads.mayYield ? yieldGenerator(args) : throwCannotYield()),
   });
   fn.yields = true;
   return fn;

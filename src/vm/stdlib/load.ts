@@ -17,7 +17,7 @@ import {
 
 type Compile = (source: string, chunkName: string) => LuaFunction;
 
-function attempt(host: Host, load: () => LuaFunction): LuaResult {
+function tryLoad(host: Host, load: () => LuaFunction): LuaResult {
   const undo = makeErrorHandler(host);
   try {
     return load();
@@ -26,7 +26,7 @@ function attempt(host: Host, load: () => LuaFunction): LuaResult {
   }
 }
 
-function* attemptGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): LuaGenerator {
+function* tryLoadGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): LuaGenerator {
   const undo = makeErrorHandler(host);
   try {
     return yield* load();
@@ -42,7 +42,7 @@ function* attemptGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): Lu
 function makeErrorHandler({ runtime: { state } }: Host): (thrown: unknown) => LuaResult {
   const { at, depth, nesting } = state;
   return (thrown) => {
-    const error = state.caught(thrown);
+    const error = state.toLuaError(thrown);
     state.at = at;
     state.depth = depth;
     state.nesting = nesting;
@@ -51,25 +51,25 @@ function makeErrorHandler({ runtime: { state } }: Host): (thrown: unknown) => Lu
 }
 
 /** Calls the reader function until it returns nil or an empty string. */
-function readPieces(host: Host, reader: LuaValue): string {
+function readFragments(host: Host, reader: LuaValue): string {
   let source = '';
   for (;;) {
     const piece = first(host.call(reader));
-    if (isEnd(piece)) return source;
+    if (isEndOfInput(piece)) return source;
     source += checkString(1, piece);
   }
 }
 
-function* readPiecesGenerator(host: Host, reader: LuaValue): GeneratorOf<string> {
+function* readFragmentsGenerator(host: Host, reader: LuaValue): GeneratorOf<string> {
   let source = '';
   for (;;) {
     const piece = first(yield* host.callGenerator(reader));
-    if (isEnd(piece)) return source;
+    if (isEndOfInput(piece)) return source;
     source += checkString(1, piece);
   }
 }
 
-function isEnd(piece: LuaValue): boolean {
+function isEndOfInput(piece: LuaValue): boolean {
   if (piece === undefined || piece === '') return true;
   if (typeof piece === 'string' || typeof piece === 'number') return false;
   return raise('reader function must return a string');
@@ -87,19 +87,19 @@ export function loadLibrary(host: Host, compile: Compile): Library {
     load: {
       plain: (...args) => {
         const { reader, chunkName } = readArguments(args);
-        return attempt(host, () => compile(readPieces(host, reader), chunkName));
+        return tryLoad(host, () => compile(readFragments(host, reader), chunkName));
       },
       generator: (...args) => {
         const { reader, chunkName } = readArguments(args);
-        return attemptGenerator(host, function* () {
-          return compile(yield* readPiecesGenerator(host, reader), chunkName);
+        return tryLoadGenerator(host, function* () {
+          return compile(yield* readFragmentsGenerator(host, reader), chunkName);
         });
       },
     },
     loadstring: (...args) => {
       const source = checkString(1, args[0], args.length);
       const chunkName = optString(2, args[1], source);
-      return attempt(host, () => compile(source, chunkName));
+      return tryLoad(host, () => compile(source, chunkName));
     },
   };
 }

@@ -20,39 +20,39 @@ const RADIANS_PER_DEGREE = Math.PI / 180;
 
 /** Creates the library. The caller owns the random generator, so that it can save and restore its state. */
 export function mathLibrary(random: Random): Library {
-  const fmod = binary(remainder);
+  const fmod = makeBinaryBuiltin(remainder);
   return {
-    abs: unary(Math.abs, 'abs'),
-    acos: unary(acos),
-    asin: unary(asin),
-    atan2: binary(atan2),
-    atan: unary(atan),
-    ceil: unary(Math.ceil, 'ceil'),
-    cosh: unary(cosh),
-    cos: unary(cos),
-    deg: unary((x) => x / RADIANS_PER_DEGREE),
-    exp: unary(exp),
+    abs: makeUnaryBuiltin(Math.abs, 'abs'),
+    acos: makeUnaryBuiltin(acos),
+    asin: makeUnaryBuiltin(asin),
+    atan2: makeBinaryBuiltin(atan2),
+    atan: makeUnaryBuiltin(atan),
+    ceil: makeUnaryBuiltin(Math.ceil, 'ceil'),
+    cosh: makeUnaryBuiltin(cosh),
+    cos: makeUnaryBuiltin(cos),
+    deg: makeUnaryBuiltin((x) => x / RADIANS_PER_DEGREE),
+    exp: makeUnaryBuiltin(exp),
     floor: returnsNumber(floor, 'floor'),
     fmod,
     frexp,
     ldexp: returnsNumber(ldexp),
-    log10: unary(Math.log10),
-    log: unary(log),
+    log10: makeUnaryBuiltin(Math.log10),
+    log: makeUnaryBuiltin(log),
     max: returnsNumber(max, 'max'),
     min: returnsNumber(min, 'min'),
     modf,
-    pow: binary(power),
-    rad: unary((x) => x * RADIANS_PER_DEGREE),
+    pow: makeBinaryBuiltin(power),
+    rad: makeUnaryBuiltin((x) => x * RADIANS_PER_DEGREE),
     random: returnsNumber((...args) => randomNumber(random, args)),
     randomseed(seed?: LuaValue) {
       random.seed(checkInteger(1, seed, arguments.length));
       return [];
     },
-    sinh: unary(sinh),
-    sin: unary(sin),
-    sqrt: unary(Math.sqrt, 'sqrt'),
-    tanh: unary(Math.tanh),
-    tan: unary(tan),
+    sinh: makeUnaryBuiltin(sinh),
+    sin: makeUnaryBuiltin(sin),
+    sqrt: makeUnaryBuiltin(Math.sqrt, 'sqrt'),
+    tanh: makeUnaryBuiltin(Math.tanh),
+    tan: makeUnaryBuiltin(tan),
     pi: Math.PI,
     huge: Infinity,
     mod: fmod,
@@ -61,7 +61,7 @@ export function mathLibrary(random: Random): Library {
 
 type Builtin = (...args: LuaValue[]) => LuaResult;
 
-function unary(compute: (x: number) => number, operation?: string): Builtin {
+function makeUnaryBuiltin(compute: (x: number) => number, operation?: string): Builtin {
   return returnsNumber(function apply(x?: LuaValue): number {
     return compute(typeof x === 'number' ? x : checkNumber(1, x, arguments.length));
   }, operation);
@@ -71,7 +71,7 @@ function unary(compute: (x: number) => number, operation?: string): Builtin {
  * Wraps a function of two numbers. The second is checked first, because redis-server's C compiler evaluates them in
  * that order.
  */
-function binary(compute: (x: number, y: number) => number): Builtin {
+function makeBinaryBuiltin(compute: (x: number, y: number) => number): Builtin {
   return returnsNumber(function apply(x?: LuaValue, y?: LuaValue): number {
     const right = checkNumber(2, y, arguments.length);
     return compute(checkNumber(1, x, arguments.length), right);
@@ -121,14 +121,14 @@ function frexp(x?: LuaValue): LuaResult {
 /**
  * `ldexp` clamps its exponent to plus or minus this value. Beyond that range, the result is always infinite or zero.
  */
-const MAX_SCALE = 2000;
+const MAX_LDEXP_EXPONENT = 2000;
 
 /** math.ldexp. Computed from the mantissa, so that a denormal result is rounded only once. */
 function ldexp(x?: LuaValue, e?: LuaValue): number {
   const wanted = checkInteger(2, e, arguments.length) | 0;
   const value = checkNumber(1, x, arguments.length);
   const [fraction, own] = frexp(value) as [number, number];
-  return scale(fraction, Math.max(-MAX_SCALE, Math.min(MAX_SCALE, own + wanted)));
+  return scale(fraction, Math.max(-MAX_LDEXP_EXPONENT, Math.min(MAX_LDEXP_EXPONENT, own + wanted)));
 }
 
 function randomNumber(random: Random, args: readonly LuaValue[]): number {

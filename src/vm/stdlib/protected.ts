@@ -6,16 +6,16 @@ import type { HandledError, RaisedStack } from '../error/call-stack.ts';
 import { badArgument, type LuaError, Unwind } from '../error/error.ts';
 import type { Library } from '../runtime/builtin.ts';
 import type { Host } from '../runtime/host.ts';
-import { MAX_DEPTH, MAX_HANDLER_DEPTH, type State, TailCall } from '../runtime/state.ts';
+import { MAX_C_CALL_DEPTH, MAX_HANDLER_DEPTH, type State, TailCall } from '../runtime/state.ts';
 import { first, isList, type LuaGenerator, type LuaResult, type LuaValue } from '../value/value.ts';
 
 /**
  * The result of `pcall()` with no arguments. Redis's `pcall` then tries to call the `true` that it pushed as its own
  * result.
  */
-const NOTHING_CALLED: LuaResult = [false, 'attempt to call a boolean value'];
+const NO_ARGUMENTS_RESULT: LuaResult = [false, 'attempt to call a boolean value'];
 
-function succeeded(result: LuaResult): LuaResult {
+function successResult(result: LuaResult): LuaResult {
   return isList(result) ? [true, ...result] : [true, result];
 }
 
@@ -29,9 +29,9 @@ interface SavedState {
 /** The fuel (units of VM work) that catching an error costs. */
 const CATCH_FUEL = 30;
 
-function failed(state: State, saved: SavedState, thrown: unknown): LuaError {
+function recoverFromError(state: State, saved: SavedState, thrown: unknown): LuaError {
   if (thrown instanceof Unwind) thrown.position = saved.at?.position ?? thrown.position;
-  const error = state.caught(thrown);
+  const error = state.toLuaError(thrown);
   state.fuel -= CATCH_FUEL;
   state.at = saved.at;
   state.depth = saved.depth;
@@ -43,9 +43,9 @@ function failed(state: State, saved: SavedState, thrown: unknown): LuaError {
  * The non-generator implementation of `pcall`. It is written as a method because error/call-stack.ts recognises it by
  * name, and minifiers don't rename methods.
  */
-const plainCall = {
+const plainPcall = {
   guarded(host: Host, args: LuaValue[]): LuaResult {
-    if (args.length === 0) return NOTHING_CALLED;
+    if (args.length === 0) return NO_ARGUMENTS_RESULT;
     const { state, calls } = host.runtime;
     const at = state.at;
     const depth = state.depth;
@@ -53,7 +53,7 @@ const plainCall = {
     let error: LuaError;
     try {
       state.at = undefined;
-      state.deepen();
+      state.enterCCall();
       let result: LuaResult;
       // Most calls have at most two arguments. Avoiding `slice` and spread makes them a third faster.
       if (typeof callee === 'function' && args.length <= 3) {
@@ -61,17 +61,17 @@ const plainCall = {
         else result = args.length === 2 ? callee(args[1]) : callee(args[1], args[2]);
       } else {
         const rest = args.slice(1);
-        result = calls.callable(callee, rest)(...rest);
+        result = calls.resolveCallable(callee, rest)(...rest);
       }
-      if (result instanceof TailCall && result.error !== undefined) error = state.settle(result.error);
+      if (result instanceof TailCall && result.error !== undefined) error = state.finalizeError(result.error);
       else {
         if (Array.isArray(result)) result = calls.finish(result);
         state.at = at;
         state.depth = depth;
-        return succeeded(result);
+        return successResult(result);
       }
     } catch (thrown) {
-      error = state.caught(thrown);
+      error = state.toLuaError(thrown);
     }
     state.at = at;
     state.depth = depth;
@@ -79,15 +79,15 @@ const plainCall = {
   },
 };
 
-function* protectedGenerator(host: Host, args: LuaValue[]): LuaGenerator {
-  if (args.length === 0) return NOTHING_CALLED;
+function* pcallGenerator(host: Host, args: LuaValue[]): LuaGenerator {
+  if (args.length === 0) return NO_ARGUMENTS_RESULT;
   const { state } = host.runtime;
   const { at, depth, nesting } = state;
   let error: LuaError;
   try {
-    return succeeded(yield* host.callGenerator(args[0], ...args.slice(1)));
+    return successResult(yield* host.callGenerator(args[0], ...args.slice(1)));
   } catch (thrown) {
-    error = failed(state, { at, depth, nesting }, thrown);
+    error = recoverFromError(state, { at, depth, nesting }, thrown);
   }
   return state.pcallFailure(error.value);
 }
@@ -100,108 +100,108 @@ interface Failure {
   readonly stack: RaisedStack | undefined;
 }
 
-const HANDLER_FAILED: LuaResult = [false, 'error in error handling'];
+const HANDLER_FAILED_RESULT: LuaResult = [false, 'error in error handling'];
 
 function failureOf(state: State, saved: SavedState, thrown: unknown): Failure {
   const { depth } = state;
-  const { value, stack, isOfOperation, position } = failed(state, saved, thrown);
-  const hasRoom = depth !== MAX_DEPTH - 1;
-  if (hasRoom || !isOfOperation || position === undefined) return { saved, value, depth, stack };
+  const { value, stack, isFromOperation, position } = recoverFromError(state, saved, thrown);
+  const hasRoom = depth !== MAX_C_CALL_DEPTH - 1;
+  if (hasRoom || !isFromOperation || position === undefined) return { saved, value, depth, stack };
   // The error occurred at the maximum C-call depth, so calling the handler would overflow the C stack. Replace the
   // error with that overflow, at the position of the failed operation.
   const overflow = `${position.source}:${position.line}: C stack overflow`;
-  return { saved, value: overflow, depth: MAX_DEPTH, stack };
+  return { saved, value: overflow, depth: MAX_C_CALL_DEPTH, stack };
 }
 
 /**
  * Calls the handler at the depth where the error was raised. If the handler itself fails, it is called again with the
  * new error, one level deeper, until the C-call limit is reached.
  */
-function handle(host: Host, handler: LuaValue, failure: Failure): LuaResult {
+function callHandler(host: Host, handler: LuaValue, failure: Failure): LuaResult {
   const { state, calls } = host.runtime;
-  if (typeof handler !== 'function') return HANDLER_FAILED;
-  const outer = state.handled;
+  if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
+  const outer = state.handledError;
   let below = outer;
   for (let last = failure; last.depth < MAX_HANDLER_DEPTH; ) {
     enterHandler(state, last, below);
     try {
-      return handled(state, failure, calls.asHandler(handler, last.value));
+      return finishHandler(state, failure, calls.asHandler(handler, last.value));
     } catch (thrown) {
       last = failureOf(state, failure.saved, thrown);
-      below = state.handled;
+      below = state.handledError;
     } finally {
-      state.handled = outer;
+      state.handledError = outer;
     }
   }
-  return HANDLER_FAILED;
+  return HANDLER_FAILED_RESULT;
 }
 
-function* handleGenerator(host: Host, handler: LuaValue, failure: Failure): LuaGenerator {
+function* callHandlerGenerator(host: Host, handler: LuaValue, failure: Failure): LuaGenerator {
   const { state, calls } = host.runtime;
-  if (typeof handler !== 'function') return HANDLER_FAILED;
-  const outer = state.handled;
+  if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
+  const outer = state.handledError;
   let below = outer;
   for (let last = failure; last.depth < MAX_HANDLER_DEPTH; ) {
     enterHandler(state, last, below);
     try {
-      return handled(state, failure, yield* calls.generatorAsHandler(handler, last.value));
+      return finishHandler(state, failure, yield* calls.generatorAsHandler(handler, last.value));
     } catch (thrown) {
       last = failureOf(state, failure.saved, thrown);
-      below = state.handled;
+      below = state.handledError;
     } finally {
-      state.handled = outer;
+      state.handledError = outer;
     }
   }
-  return HANDLER_FAILED;
+  return HANDLER_FAILED_RESULT;
 }
 
 function enterHandler(state: State, { depth, stack }: Failure, below: HandledError | undefined): void {
   state.depth = depth;
-  state.handled = { stack, below };
+  state.handledError = { stack, below };
 }
 
-function handled(state: State, { saved }: Failure, result: LuaResult): LuaResult {
+function finishHandler(state: State, { saved }: Failure, result: LuaResult): LuaResult {
   state.depth = saved.depth;
   return [false, first(result)];
 }
 
-function handledCall(host: Host, args: LuaValue[]): LuaResult {
+function xpcall(host: Host, args: LuaValue[]): LuaResult {
   if (args.length < 2) badArgument(2, 'value expected');
   const { state } = host.runtime;
   const { at, depth, nesting } = state;
-  state.recorder.watch();
+  state.recorder.enterXpcall();
   try {
-    return succeeded(host.call(args[0]));
+    return successResult(host.call(args[0]));
   } catch (thrown) {
-    return handle(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
+    return callHandler(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
   } finally {
-    state.recorder.unwatch();
+    state.recorder.leaveXpcall();
   }
 }
 
-function* handledGenerator(host: Host, args: LuaValue[]): LuaGenerator {
+function* xpcallGenerator(host: Host, args: LuaValue[]): LuaGenerator {
   if (args.length < 2) badArgument(2, 'value expected');
   const { state } = host.runtime;
   const { at, depth, nesting } = state;
-  state.recorder.watch();
+  state.recorder.enterXpcall();
   try {
-    return succeeded(yield* host.callGenerator(args[0]));
+    return successResult(yield* host.callGenerator(args[0]));
   } catch (thrown) {
-    return yield* handleGenerator(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
+    return yield* callHandlerGenerator(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
   } finally {
-    state.recorder.unwatch();
+    state.recorder.leaveXpcall();
   }
 }
 
 export function protectedLibrary(host: Host): Library {
   return {
     pcall: {
-      plain: (...args) => plainCall.guarded(host, args),
-      generator: (...args) => protectedGenerator(host, args),
+      plain: (...args) => plainPcall.guarded(host, args),
+      generator: (...args) => pcallGenerator(host, args),
     },
     xpcall: {
-      plain: (...args) => handledCall(host, args),
-      generator: (...args) => handledGenerator(host, args),
+      plain: (...args) => xpcall(host, args),
+      generator: (...args) => xpcallGenerator(host, args),
     },
   };
 }

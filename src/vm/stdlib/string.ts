@@ -6,7 +6,7 @@ import { bytes, isAscii, toLower, toUpper } from '../../base/bytes.ts';
 import { badArgument, badType, LuaError, raise } from '../error/error.ts';
 import { checkInteger, checkString } from '../runtime/argument.ts';
 import { type Library, type LuaHost, returnsNumber, returnsString } from '../runtime/builtin.ts';
-import { detached } from '../runtime/long-string.ts';
+import { detachSubstring } from '../runtime/long-string.ts';
 import { type LuaResult, type LuaValue, NONE } from '../value/value.ts';
 import { PatternCache } from './pattern/pattern-cache.ts';
 import { FormatCache, formatString } from './string/format.ts';
@@ -95,7 +95,7 @@ function sub(s?: LuaValue, i?: LuaValue, j?: LuaValue): string {
   const text = typeof s === 'string' ? s : checkString(1, s, arguments.length);
   const from = resolvePosition(checkInteger(2, i, arguments.length), text.length);
   const to = j === undefined ? text.length : resolvePosition(checkInteger(3, j), text.length);
-  return from > to ? '' : detached(text.slice(from < 1 ? 0 : from - 1, to), text.length);
+  return from > to ? '' : detachSubstring(text.slice(from < 1 ? 0 : from - 1, to), text.length);
 }
 
 function makeRep(host: LuaHost): (...args: LuaValue[]) => LuaResult {
@@ -118,10 +118,10 @@ function makeMapper(host: LuaHost, map: (text: string) => string): (...args: Lua
 }
 
 /** Up to this length, reversing a string in a loop is faster than reversing it in a Buffer. */
-const SHORT_TEXT = 32;
+const MAX_LOOP_REVERSE_LENGTH = 32;
 
 function reverse(text: string): string {
-  if (text.length > SHORT_TEXT) return Buffer.from(text, 'latin1').reverse().latin1Slice();
+  if (text.length > MAX_LOOP_REVERSE_LENGTH) return Buffer.from(text, 'latin1').reverse().latin1Slice();
   let reversed = '';
   for (let i = text.length - 1; i >= 0; i--) reversed += text[i] as string;
   return reversed;

@@ -3,7 +3,7 @@
  * "invalid order function" is raised at the same point. There is a plain form and a generator form.
  */
 import { badType, LuaError, raise } from '../error/error.ts';
-import { READONLY } from '../runtime/access.ts';
+import { READONLY_MESSAGE } from '../runtime/access.ts';
 import { checkTable } from '../runtime/argument.ts';
 import type { DualFormBuiltin, LuaHost } from '../runtime/builtin.ts';
 import { lessThanGenerator } from '../runtime/generator-metamethod.ts';
@@ -84,24 +84,24 @@ function sortHomogeneous(table: LuaTable, length: number): boolean {
 }
 
 /** Reads an element. Elements are always reread, because a comparator may modify the table. */
-function at(table: LuaTable, i: number): LuaValue {
+function getElement(table: LuaTable, i: number): LuaValue {
   const { array } = table;
   return i > 0 && i < array.length ? array[i] : table.getNumber(i);
 }
 
-function put(table: LuaTable, i: number, value: LuaValue): void {
+function setElement(table: LuaTable, i: number, value: LuaValue): void {
   const { array } = table;
   if (i > 0 && i < array.length) array[i] = value;
   else table.setNumber(i, value);
 }
 
 function swap(table: LuaTable, i: number, a: LuaValue, j: number, b: LuaValue): void {
-  if (table.readonly) throw new LuaError(READONLY);
-  put(table, i, a);
-  put(table, j, b);
+  if (table.readonly) throw new LuaError(READONLY_MESSAGE);
+  setElement(table, i, a);
+  setElement(table, j, b);
 }
 
-function invalidOrder(): never {
+function throwInvalidOrder(): never {
   return raise('invalid order function for sorting');
 }
 
@@ -110,7 +110,7 @@ function sortRange(table: LuaTable, low: number, high: number, less: Less): void
   let l = low;
   let u = high;
   while (l < u) {
-    let i = orderEnds(table, l, u, less);
+    let i = medianOfThree(table, l, u, less);
     if (u - l <= 2) break;
     i = partition(table, l, u, i, less);
     if (i - l < u - i) {
@@ -124,43 +124,43 @@ function sortRange(table: LuaTable, low: number, high: number, less: Less): void
 }
 
 /** Orders t[l], the middle element and t[u] (median of three). Returns the middle index. */
-function orderEnds(table: LuaTable, l: number, u: number, less: Less): number {
-  let a = at(table, l);
-  let b = at(table, u);
+function medianOfThree(table: LuaTable, l: number, u: number, less: Less): number {
+  let a = getElement(table, l);
+  let b = getElement(table, u);
   if (less(b, a)) swap(table, l, b, u, a);
   if (u - l === 1) return l;
   const i = Math.floor((l + u) / 2);
-  b = at(table, i);
-  a = at(table, l);
+  b = getElement(table, i);
+  a = getElement(table, l);
   if (less(b, a)) swap(table, i, a, l, b);
   else {
-    a = at(table, u);
+    a = getElement(table, u);
     if (less(a, b)) swap(table, i, a, u, b);
   }
   return i;
 }
 
 function partition(table: LuaTable, l: number, u: number, middle: number, less: Less): number {
-  const pivot = at(table, middle);
-  swap(table, middle, at(table, u - 1), u - 1, pivot);
+  const pivot = getElement(table, middle);
+  swap(table, middle, getElement(table, u - 1), u - 1, pivot);
   let i = l;
   let j = u - 1;
   for (;;) {
-    let a = at(table, ++i);
+    let a = getElement(table, ++i);
     while (less(a, pivot)) {
-      if (i > u) invalidOrder();
-      a = at(table, ++i);
+      if (i > u) throwInvalidOrder();
+      a = getElement(table, ++i);
     }
-    let b = at(table, --j);
+    let b = getElement(table, --j);
     while (less(pivot, b)) {
-      if (j < l) invalidOrder();
-      b = at(table, --j);
+      if (j < l) throwInvalidOrder();
+      b = getElement(table, --j);
     }
     if (j < i) break;
     swap(table, i, b, j, a);
   }
-  const last = at(table, u - 1);
-  swap(table, u - 1, at(table, i), i, last);
+  const last = getElement(table, u - 1);
+  swap(table, u - 1, getElement(table, i), i, last);
   return i;
 }
 
@@ -173,7 +173,7 @@ function* sortRangeGenerator(
   let l = low;
   let u = high;
   while (l < u) {
-    let i = yield* orderEndsGenerator(table, l, u, less);
+    let i = yield* medianOfThreeGenerator(table, l, u, less);
     if (u - l <= 2) break;
     i = yield* partitionGenerator(table, l, u, i, less);
     if (i - l < u - i) {
@@ -186,22 +186,22 @@ function* sortRangeGenerator(
   }
 }
 
-function* orderEndsGenerator(
+function* medianOfThreeGenerator(
   table: LuaTable,
   l: number,
   u: number,
   less: LessGenerator,
 ): GeneratorOf<number> {
-  let a = at(table, l);
-  let b = at(table, u);
+  let a = getElement(table, l);
+  let b = getElement(table, u);
   if (yield* less(b, a)) swap(table, l, b, u, a);
   if (u - l === 1) return l;
   const i = Math.floor((l + u) / 2);
-  b = at(table, i);
-  a = at(table, l);
+  b = getElement(table, i);
+  a = getElement(table, l);
   if (yield* less(b, a)) swap(table, i, a, l, b);
   else {
-    a = at(table, u);
+    a = getElement(table, u);
     if (yield* less(a, b)) swap(table, i, a, u, b);
   }
   return i;
@@ -214,25 +214,25 @@ function* partitionGenerator(
   middle: number,
   less: LessGenerator,
 ): GeneratorOf<number> {
-  const pivot = at(table, middle);
-  swap(table, middle, at(table, u - 1), u - 1, pivot);
+  const pivot = getElement(table, middle);
+  swap(table, middle, getElement(table, u - 1), u - 1, pivot);
   let i = l;
   let j = u - 1;
   for (;;) {
-    let a = at(table, ++i);
+    let a = getElement(table, ++i);
     while (yield* less(a, pivot)) {
-      if (i > u) invalidOrder();
-      a = at(table, ++i);
+      if (i > u) throwInvalidOrder();
+      a = getElement(table, ++i);
     }
-    let b = at(table, --j);
+    let b = getElement(table, --j);
     while (yield* less(pivot, b)) {
-      if (j < l) invalidOrder();
-      b = at(table, --j);
+      if (j < l) throwInvalidOrder();
+      b = getElement(table, --j);
     }
     if (j < i) break;
     swap(table, i, b, j, a);
   }
-  const last = at(table, u - 1);
-  swap(table, u - 1, at(table, i), i, last);
+  const last = getElement(table, u - 1);
+  swap(table, u - 1, getElement(table, i), i, last);
   return i;
 }

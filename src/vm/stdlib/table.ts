@@ -3,7 +3,7 @@
  */
 // biome-ignore-all lint/complexity/noArguments: `arguments.length` tells a missing argument from nil; a rest array is slower.
 import { badType, LuaError, raise } from '../error/error.ts';
-import { READONLY } from '../runtime/access.ts';
+import { READONLY_MESSAGE } from '../runtime/access.ts';
 import { checkInteger, checkTable, optString } from '../runtime/argument.ts';
 import {
   type DualFormBuiltin,
@@ -50,8 +50,8 @@ function checkFunction(position: number, value: LuaValue, count: number): LuaFun
 }
 
 /** lua_rawseti. Writing to a read-only table raises an error with no position. */
-function store(table: LuaTable, index: number, value: LuaValue): void {
-  if (table.readonly) throw new LuaError(READONLY);
+function rawSetIndex(table: LuaTable, index: number, value: LuaValue): void {
+  if (table.readonly) throw new LuaError(READONLY_MESSAGE);
   const { array } = table;
   // Write to the array directly, because `setNumber` is too large for V8's inlining budget in a script's loop.
   if (index > 0 && index < array.length) array[index] = value;
@@ -61,8 +61,9 @@ function store(table: LuaTable, index: number, value: LuaValue): void {
 function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaResult {
   return function insert(t, ...rest) {
     const table = checkTable(1, t, arguments.length);
-    if (rest.length === 1) store(table, table.length() + 1, rest[0]);
-    else if (rest.length === 2) store(table, openGap(host, table, checkInteger(2, rest[0]) | 0), rest[1]);
+    if (rest.length === 1) rawSetIndex(table, table.length() + 1, rest[0]);
+    else if (rest.length === 2)
+      rawSetIndex(table, openGap(host, table, checkInteger(2, rest[0]) | 0), rest[1]);
     else raise("wrong number of arguments to 'insert'");
     return NONE;
   };
@@ -75,7 +76,7 @@ function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaRe
 function openGap(host: LuaHost, table: LuaTable, position: number): number {
   const end = Math.max(table.length() + 1, position);
   host.charge((end - position) >> 2);
-  for (let i = end; i > position; i--) store(table, i, table.getNumber(i - 1));
+  for (let i = end; i > position; i--) rawSetIndex(table, i, table.getNumber(i - 1));
   return position;
 }
 
@@ -87,7 +88,7 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
     if (position < 1 || position > end) return NONE;
     const removed = position < table.array.length ? table.array[position] : table.getNumber(position);
     if (position < end) closeGap(host, table, position);
-    store(table, end, undefined);
+    rawSetIndex(table, end, undefined);
     return removed;
   };
 }
@@ -101,7 +102,7 @@ function closeGap(host: LuaHost, table: LuaTable, position: number): void {
   const { array } = table;
   // Fast path for a typical queue, which lies entirely in the array part.
   if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
-  else for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
+  else for (let i = position; i < end; i++) rawSetIndex(table, i, table.getNumber(i + 1));
 }
 
 function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
@@ -134,9 +135,9 @@ function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {
     const from = i === undefined ? 1 : checkInteger(3, i) | 0;
     const to = j === undefined ? table.length() : checkInteger(4, j) | 0;
     if (from > to) return '';
-    let text = fieldText(table, from);
+    let text = concatElementText(table, from);
     for (let at = from + 1; at <= to; at++) {
-      text += between + fieldText(table, at);
+      text += between + concatElementText(table, at);
       if ((at & (CONCAT_BATCH_SIZE - 1)) === 0) host.charge(CONCAT_BATCH_SIZE);
     }
     host.charge(((to - from) & (CONCAT_BATCH_SIZE - 1)) + (text.length >> 4));
@@ -144,7 +145,7 @@ function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {
   });
 }
 
-function fieldText(table: LuaTable, index: number): string {
+function concatElementText(table: LuaTable, index: number): string {
   const value = table.getNumber(index);
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return numberToString(value);

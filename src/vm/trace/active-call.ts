@@ -3,7 +3,7 @@
  * change, and its callers. It is valid until the function returns.
  */
 
-import { ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import { ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
 import type { InterpretedCall } from '../error/call-stack.ts';
 import type { Frame } from '../interpret/frame.ts';
 import { calleeName, type ValueName } from '../runtime/name.ts';
@@ -19,7 +19,7 @@ export interface Variable {
 /** The context in which a call started. */
 export interface CallOrigin {
   /** The call site in Lua code, or undefined if a builtin or the host made the call. */
-  readonly at: Site | undefined;
+  readonly callSite: Site | undefined;
   /** The running coroutine. */
   readonly coroutine: Coroutine | undefined;
 }
@@ -27,15 +27,15 @@ export interface CallOrigin {
 export class ActiveCall implements InterpretedCall {
   readonly frame: Frame;
   readonly coroutine: Coroutine | undefined;
-  readonly #at: Site | undefined;
+  readonly #callSite: Site | undefined;
   below: InterpretedCall | undefined = undefined;
   /** The pc that the hook last saw, for detecting new lines and backward jumps. */
-  last = -1;
+  lastHookedPc = -1;
 
-  constructor(frame: Frame, { at, coroutine }: CallOrigin) {
+  constructor(frame: Frame, { callSite, coroutine }: CallOrigin) {
     this.frame = frame;
     this.coroutine = coroutine;
-    this.#at = at;
+    this.#callSite = callSite;
   }
 
   /** The function's prototype, which also links to the chunk's source. */
@@ -54,12 +54,15 @@ export class ActiveCall implements InterpretedCall {
 
   /** The name that the function was called by, or undefined if a builtin or the host called it. */
   get name(): ValueName | undefined {
-    return this.#at && calleeName(this.#at.proto, this.#at.pc);
+    return this.#callSite && calleeName(this.#callSite.proto, this.#callSite.pc);
   }
 
   /** Whether this frame replaced its caller through a tail call. In C Lua, such a frame has no name. */
   get isTailCall(): boolean {
-    return this.#at !== undefined && opOf(this.#at.proto.code[this.#at.pc] as number) === OP.TAILCALL;
+    return (
+      this.#callSite !== undefined &&
+      opOf(this.#callSite.proto.code[this.#callSite.pc] as number) === OP.TAILCALL
+    );
   }
 
   /**
@@ -86,17 +89,17 @@ export class ActiveCall implements InterpretedCall {
   get upvalues(): readonly Variable[] {
     const { upvalues } = this.frame;
     return this.proto.upvalues.flatMap(({ name }, i) =>
-      name === ENVIRONMENT ? [] : [new Upvalue(name, upvalues[i] as Box)],
+      name === ENVIRONMENT_NAME ? [] : [new Upvalue(name, upvalues[i] as Box)],
     );
   }
 
   /** The values of `...`. */
-  get extra(): readonly LuaValue[] {
-    return this.frame.extra;
+  get varargs(): readonly LuaValue[] {
+    return this.frame.varargs;
   }
 
   /** Call this when the frame's coroutine is resumed, to link its bottom frame to `resumer`. */
-  resumedBy(resumer: InterpretedCall | undefined): void {
+  linkToResumer(resumer: InterpretedCall | undefined): void {
     let first: ActiveCall = this;
     while (first.below instanceof ActiveCall && first.below.coroutine === this.coroutine) first = first.below;
     first.below = resumer;

@@ -3,16 +3,16 @@
  * watched chunk are always interpreted, in generator form, so a hook can inspect and pause them. Other code pays
  * nothing: a VM without a hook doesn't even load this directory.
  */
-import { type Chunk, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import { type Chunk, ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
 import { Frame, type FrameUnit } from '../interpret/frame.ts';
 import { OPERATIONS, type Operation } from '../interpret/operation.ts';
-import { Access } from '../runtime/access.ts';
+import { TableAccess } from '../runtime/access.ts';
 import { Arithmetic } from '../runtime/arithmetic.ts';
 import { Gen } from '../runtime/call.ts';
 import type { Runtime } from '../runtime/code-environment.ts';
 import { generatorComparison } from '../runtime/generator-comparison.ts';
 import { type Box, fuelFor, MAX_NESTING, Site, TailCall, type Unit } from '../runtime/state.ts';
-import { Threads, TICK } from '../runtime/thread.ts';
+import { SLICE_ENDED, Threads } from '../runtime/thread.ts';
 import {
   Coroutine,
   Handover,
@@ -24,7 +24,7 @@ import {
 } from '../value/value.ts';
 import type { LuaVm } from '../vm.ts';
 import { ActiveCall } from './active-call.ts';
-import { STEPS } from './step.ts';
+import { SPLIT_INSTRUCTIONS } from './step.ts';
 
 /**
  * The callbacks of a debug hook. A callback may throw an `Unwind` to end the run. Lua code that it calls doesn't
@@ -44,16 +44,16 @@ export interface LuaHook {
   line?(call: ActiveCall, line: number): void;
   /**
    * Like the `line` callback, but it can pause the run. If it returns true, the run pauses before the line, and when
-   * `LuaRun.step` resumes the run, `stop` is called again. If the run can't pause at this point, `stop` is called again
-   * immediately. An error that `stop` throws is raised in the Lua function.
+   * `LuaRun.step` resumes the run, `shouldPause` is called again. If the run can't pause at this point, `shouldPause` is called again
+   * immediately. An error that `shouldPause` throws is raised in the Lua function.
    */
-  stop?(call: ActiveCall, line: number): boolean;
+  shouldPause?(call: ActiveCall, line: number): boolean;
 }
 
 /** Installs a hook for all chunks that this VM compiles from now on. */
 export function setHook(vm: LuaVm, hook: LuaHook): void {
   const tracer = new Tracer(vm.host.runtime, hook);
-  vm.watch = (main) =>
+  vm.loadWatchedChunk = (main) =>
     hook.watches?.(main.chunk) === false ? undefined : new WatchedUnit(main, tracer).closure(main, []);
 }
 
@@ -66,7 +66,7 @@ function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime
   return {
     state,
     calls,
-    access: new Access(calls, state, calls.metaGenerator),
+    access: new TableAccess(calls, state, calls.metaGenerator),
     arithmetic: Object.assign(arithmetic, generatorComparison({ state, calls, arithmetic, plain })),
   };
 }
@@ -75,7 +75,7 @@ function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime
  * Whether an instruction is only the second half of the previous instruction. The original Lua 5.1 executes each such
  * pair as a single instruction.
  */
-const isCompletion = (op: number): boolean => op === OP.EXTRAARG || op === OP.TFORLOOP;
+const isContinuationOpcode = (op: number): boolean => op === OP.EXTRAARG || op === OP.TFORLOOP;
 
 class Tracer {
   readonly runtime: Runtime;
@@ -108,15 +108,15 @@ class Tracer {
     recorder.interpreted = call;
     try {
       if (this.#hook.enter !== undefined) this.#callHook(() => this.#hook.enter?.(call));
-      while (!frame.isOver) {
+      while (!frame.isFinished) {
         const instruction = code[++frame.pc] as number;
         const op = opOf(instruction);
-        if (!isCompletion(op) && this.#arrive(call) && this.#hook.stop !== undefined)
+        if (!isContinuationOpcode(op) && this.#callLineHook(call) && this.#hook.shouldPause !== undefined)
           while (this.#shouldPause(call)) {
             yield;
             state.wake(frame.site);
           }
-        const step = STEPS[op];
+        const step = SPLIT_INSTRUCTIONS[op];
         if (step === undefined) (OPERATIONS[op] as Operation)(frame, instruction);
         else {
           let result = step.begin(frame, instruction);
@@ -160,7 +160,7 @@ class Tracer {
     const op = opOf(instruction);
     const callee =
       op === OP.CALL || op === OP.TAILCALL ? call.frame.get((instruction >>> 6) & 0xff) : undefined;
-    if (typeof callee === 'function' && callee.yields === true) call.resumedBy(recorder.interpreted);
+    if (typeof callee === 'function' && callee.yields === true) call.linkToResumer(recorder.interpreted);
     recorder.interpreted = call;
   }
 
@@ -169,7 +169,7 @@ class Tracer {
     let isWaiting = false;
     this.runtime.state.at = call.site;
     this.#callHook(() => {
-      isWaiting = this.#hook.stop?.(call, call.line) === true;
+      isWaiting = this.#hook.shouldPause?.(call, call.line) === true;
     });
     return isWaiting;
   }
@@ -177,13 +177,13 @@ class Tracer {
   /**
    * Calls the line hook if a new line starts at this instruction, and returns whether one does (traceexec in lvm.c).
    */
-  #arrive(call: ActiveCall): boolean {
+  #callLineHook(call: ActiveCall): boolean {
     if (this.#isInHook) return false;
     const { pc, proto } = call.frame;
-    const { last } = call;
+    const { lastHookedPc } = call;
     const line = proto.lines[pc] as number;
-    call.last = pc;
-    const isNew = pc === 0 || pc <= last || line !== proto.lines[last];
+    call.lastHookedPc = pc;
+    const isNew = pc === 0 || pc <= lastHookedPc || line !== proto.lines[lastHookedPc];
     if (isNew && this.#hook.line !== undefined) this.#callHook(() => this.#hook.line?.(call, line));
     return isNew;
   }
@@ -205,7 +205,7 @@ class Tracer {
     const thread = new Coroutine(fn);
     try {
       let step = this.#threads.advance(thread, args);
-      while (step === TICK) step = this.#threads.advance(thread, undefined);
+      while (step === SLICE_ENDED) step = this.#threads.advance(thread, undefined);
       return step.length === 1 ? step[0] : step;
     } finally {
       state.nesting = nesting;
@@ -230,15 +230,15 @@ class WatchedUnit implements Unit, FrameUnit {
   }
 
   /** Watched functions are never compiled. */
-  isTooMuch(): boolean {
+  shouldCompileAfter(): boolean {
     return false;
   }
 
   closure(proto: Proto, captured: readonly Box[]): LuaFunction {
-    if (proto !== this.proto) return this.#child(proto).closure(proto, captured);
+    if (proto !== this.proto) return this.#childUnit(proto).closure(proto, captured);
     const { state } = this.runtime;
     const closure: LuaFunction = (...args) => {
-      // `State.insidesOf` reads a closure's upvalues by calling it with `state.fuel` set to 0. In that case
+      // `State.inspectClosure` reads a closure's upvalues by calling it with `state.fuel` set to 0. In that case
       // `state.enter` returns true, and the function must return without running.
       if (state.fuel <= 0 && state.enter(this, captured)) return NONE;
       return this.#tracer.runToEnd(closure, args);
@@ -247,7 +247,7 @@ class WatchedUnit implements Unit, FrameUnit {
     return closure;
   }
 
-  #child(proto: Proto): WatchedUnit {
+  #childUnit(proto: Proto): WatchedUnit {
     let child = this.#children.get(proto);
     if (child === undefined) this.#children.set(proto, (child = new WatchedUnit(proto, this.#tracer)));
     return child;
@@ -256,13 +256,13 @@ class WatchedUnit implements Unit, FrameUnit {
   makeGenerator(captured: readonly Box[]): (...args: LuaValue[]) => LuaGenerator {
     let next = 0;
     const upvalues = this.proto.upvalues.map(({ name }) =>
-      name === ENVIRONMENT ? undefined : captured[next++],
+      name === ENVIRONMENT_NAME ? undefined : captured[next++],
     );
     const { state } = this.runtime;
     return (...args) => {
       const frame = new Frame(this, upvalues, args);
       const { at, current: coroutine } = state;
-      return this.#tracer.interpret(new ActiveCall(frame, { at, coroutine }));
+      return this.#tracer.interpret(new ActiveCall(frame, { callSite: at, coroutine }));
     };
   }
 }

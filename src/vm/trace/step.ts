@@ -11,25 +11,25 @@ import {
   isOrdered,
   OPERATIONS,
   type Operation,
-  spread,
+  storeResults,
   valuesFrom,
 } from '../interpret/operation.ts';
 import type { LuaGenerator, LuaResult } from '../value/value.ts';
 
 /** The two halves of an instruction that may call a function. */
-export interface Step {
+export interface SplitInstruction {
   /** Returns the result, or a generator or `TailCall` that must be run to get it. */
   begin(frame: Frame, instruction: number): unknown;
   end(frame: Frame, instruction: number, result: unknown): void;
 }
 
 /** Indexed by opcode. Undefined for instructions that never call a function. */
-export const STEPS: readonly (Step | undefined)[] = tableOf([
+export const SPLIT_INSTRUCTIONS: readonly (SplitInstruction | undefined)[] = indexByOpcode([
   // The handlers for these opcodes may leave a metamethod's generator in the target register. The generator is then
   // run, and its result replaces it in the register.
   ...[OP.GETTABUP, OP.GETTABLE, OP.SELF].map(intoRegister),
   ...[OP.ADD, OP.SUB, OP.MUL, OP.MOD, OP.POW, OP.DIV, OP.UNM, OP.LEN, OP.CONCAT].map(intoRegister),
-  ...[OP.SETTABUP, OP.SETTABLE].map((op): [number, Step] => [
+  ...[OP.SETTABUP, OP.SETTABLE].map((op): [number, SplitInstruction] => [
     op,
     { begin: OPERATIONS[op] as Operation, end: () => undefined },
   ]),
@@ -50,13 +50,15 @@ export const STEPS: readonly (Step | undefined)[] = tableOf([
   [OP.TFORCALL, { begin: callIterator, end: storeVariables }],
 ]);
 
-function tableOf(steps: readonly (readonly [number, Step])[]): readonly (Step | undefined)[] {
-  const table: (Step | undefined)[] = new Array(OPERATIONS.length).fill(undefined);
+function indexByOpcode(
+  steps: readonly (readonly [number, SplitInstruction])[],
+): readonly (SplitInstruction | undefined)[] {
+  const table: (SplitInstruction | undefined)[] = new Array(OPERATIONS.length).fill(undefined);
   for (const [op, step] of steps) table[op] = step;
   return table;
 }
 
-function intoRegister(op: number): [number, Step] {
+function intoRegister(op: number): [number, SplitInstruction] {
   const operation = OPERATIONS[op] as Operation;
   const begin = (frame: Frame, instruction: number): unknown => {
     operation(frame, instruction);
@@ -68,7 +70,7 @@ function intoRegister(op: number): [number, Step] {
   ];
 }
 
-function comparison(compare: (frame: Frame, instruction: number) => boolean): Step {
+function comparison(compare: (frame: Frame, instruction: number) => boolean): SplitInstruction {
   return {
     begin: compare,
     end: (frame, instruction, result) => branch(frame, result === (argA(instruction) !== 0)),
@@ -96,17 +98,17 @@ function tailCall(frame: Frame, instruction: number): unknown {
 }
 
 function store(frame: Frame, instruction: number, packedCount: number, result: unknown): void {
-  if (!frame.isOver) spread(frame, argA(instruction), packedCount, result as LuaResult);
+  if (!frame.isFinished) storeResults(frame, argA(instruction), packedCount, result as LuaResult);
 }
 
 function callIterator(frame: Frame, instruction: number): LuaResult | LuaGenerator {
-  frame.arrive();
+  frame.chargeIteration();
   const { state, calls } = frame.runtime;
   const a = argA(instruction);
   state.at = frame.site;
-  return calls.iteratorGenerator(frame.get(a), frame.get(a + 1), frame.get(a + 2), frame.site);
+  return calls.callIteratorGenerator(frame.get(a), frame.get(a + 1), frame.get(a + 2), frame.site);
 }
 
 function storeVariables(frame: Frame, instruction: number, result: unknown): void {
-  spread(frame, argA(instruction) + 3, argC(instruction) + 1, result as LuaResult);
+  storeResults(frame, argA(instruction) + 3, argC(instruction) + 1, result as LuaResult);
 }

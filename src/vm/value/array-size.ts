@@ -35,8 +35,8 @@ export function chooseArraySize(keyCounts: KeyCounts): { size: number; used: num
 }
 
 /** Copying this array is faster than `fill`, which calls into V8's runtime. */
-const NO_COUNTS: readonly number[] = Array.from({ length: MAX_ARRAY_BITS + 1 }, () => 0);
+const ZERO_COUNTS: readonly number[] = Array.from({ length: MAX_ARRAY_BITS + 1 }, () => 0);
 
 export function newKeyCounts(): KeyCounts {
-  return { counts: NO_COUNTS.slice(), integers: 0, total: 1 };
+  return { counts: ZERO_COUNTS.slice(), integers: 0, total: 1 };
 }

@@ -2,67 +2,67 @@
  * Stores the elements of an array part beyond the first 8,192, in segments of that length. V8 allocates longer arrays
  * in large-object space, on fresh memory pages, which costs more than filling them.
  */
-import { checkRoom, newArray } from './slots.ts';
+import { checkRoomForSlots, newArray } from './slots.ts';
 
-const PART_BITS = 13;
+const SEGMENT_BITS = 13;
 /** Number of elements per segment. */
-export const PART_SIZE = 1 << PART_BITS;
-const PART_MASK = PART_SIZE - 1;
+export const SEGMENT_SIZE = 1 << SEGMENT_BITS;
+const SEGMENT_MASK = SEGMENT_SIZE - 1;
 
 /**
- * Rounds `key` down to a multiple of PART_SIZE. The result is the number of keys that precede the segment containing
+ * Rounds `key` down to a multiple of SEGMENT_SIZE. The result is the number of keys that precede the segment containing
  * `key + 1`.
  */
-export const partStart = (key: number): number => key & ~PART_MASK;
+export const segmentStart = (key: number): number => key & ~SEGMENT_MASK;
 
 export class ArrayTail<Value> {
   /** The segments. Index 0 of each is unused, as in `LuaTable.array`. */
-  readonly #parts: (Value | undefined)[][];
+  readonly #segments: (Value | undefined)[][];
   /** The last key of the array part. */
-  readonly last: number;
+  readonly lastKey: number;
 
   private constructor(parts: (Value | undefined)[][], last: number) {
-    this.#parts = parts;
-    this.last = last;
+    this.#segments = parts;
+    this.lastKey = last;
   }
 
   /**
-   * Creates the tail for an array part of size `last`, or returns undefined if it needs none. It takes over the
+   * Creates the tail for an array part of size `lastKey`, or returns undefined if it needs none. It takes over the
    * elements of `before`, which must not be used afterwards.
    * @throws RangeError if the heap is too full
    */
-  static upTo<Value>(last: number, before?: ArrayTail<Value>): ArrayTail<Value> | undefined {
-    if (last <= PART_SIZE) return undefined;
-    checkRoom(last - (before?.last ?? 0));
-    const old = before === undefined ? [] : before.#parts;
+  static forSize<Value>(last: number, before?: ArrayTail<Value>): ArrayTail<Value> | undefined {
+    if (last <= SEGMENT_SIZE) return undefined;
+    checkRoomForSlots(last - (before?.lastKey ?? 0));
+    const old = before === undefined ? [] : before.#segments;
     const parts: (Value | undefined)[][] = [];
-    for (let first = PART_SIZE; first < last; first += PART_SIZE) {
-      const size = Math.min(PART_SIZE, last - first);
+    for (let first = SEGMENT_SIZE; first < last; first += SEGMENT_SIZE) {
+      const size = Math.min(SEGMENT_SIZE, last - first);
       const kept = old[parts.length];
       if (kept?.length === size + 1) parts.push(kept);
-      else parts.push(resized(kept, size));
+      else parts.push(resizeSegment(kept, size));
     }
     return new ArrayTail(parts, last);
   }
 
-  /** The segment that holds the keys after `start`, which must be a multiple of PART_SIZE. */
-  partAfter(start: number): readonly (Value | undefined)[] {
-    return this.#parts[(start >> PART_BITS) - 1] as Value[];
+  /** The segment that holds the keys after `start`, which must be a multiple of SEGMENT_SIZE. */
+  segmentAfter(start: number): readonly (Value | undefined)[] {
+    return this.#segments[(start >> SEGMENT_BITS) - 1] as Value[];
   }
 
   /** The value of a key in this tail. */
   get(key: number): Value | undefined {
     const at = key - 1;
-    return (this.#parts[(at >> PART_BITS) - 1] as Value[])[(at & PART_MASK) + 1];
+    return (this.#segments[(at >> SEGMENT_BITS) - 1] as Value[])[(at & SEGMENT_MASK) + 1];
   }
 
   set(key: number, value: Value | undefined): void {
     const at = key - 1;
-    (this.#parts[(at >> PART_BITS) - 1] as (Value | undefined)[])[(at & PART_MASK) + 1] = value;
+    (this.#segments[(at >> SEGMENT_BITS) - 1] as (Value | undefined)[])[(at & SEGMENT_MASK) + 1] = value;
   }
 }
 
-function resized<Value>(
+function resizeSegment<Value>(
   part: readonly (Value | undefined)[] | undefined,
   size: number,
 ): (Value | undefined)[] {

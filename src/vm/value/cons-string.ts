@@ -12,7 +12,7 @@ import { bytesBetweenChecks, checkHeapRoom } from '../../base/memory/heap.ts';
  * Strings up to this length don't count towards the rope allowance, because a script can't allocate much with them
  * between two heap checks.
  */
-export const SHORT_TEXT = 1024;
+export const MAX_UNTRACKED_LENGTH = 1024;
 
 /** A sink for `flatten`, so that V8 can't optimise the read away. */
 export let firstByte = 0;
@@ -24,7 +24,7 @@ export function flatten(text: string): string {
 }
 
 /** Tracks the total size of the ropes that one run has created. */
-export class ConsStrings {
+export class ConsStringBudget {
   #bytes = 0;
   /**
    * The total size in bytes of the ropes that a run may create before strings are flattened immediately. It is computed
@@ -37,11 +37,11 @@ export class ConsStrings {
   }
 
   /**
-   * Counts a rope, which must be longer than SHORT_TEXT. Once the allowance is used up, this flattens the string and
+   * Counts a rope, which must be longer than MAX_UNTRACKED_LENGTH. Once the allowance is used up, this flattens the string and
    * returns true, and the caller must charge fuel for the copy.
    * @throws RangeError if the heap has no room for the copy
    */
-  isTooMuch(text: string): boolean {
+  exceedsBudget(text: string): boolean {
     this.#bytes += text.length;
     if (this.#limitBytes === 0) this.#limitBytes = bytesBetweenChecks();
     if (this.#bytes <= this.#limitBytes) return false;

@@ -4,8 +4,8 @@
  */
 
 import { hashString, listSize } from './hash.ts';
-import { mainPosition, VALUE } from './lua-table.ts';
-import { END, STRIDE } from './slots.ts';
+import { mainPosition, VALUE_OFFSET } from './lua-table.ts';
+import { END_OF_CHAIN, NODE_STRIDE } from './slots.ts';
 import { LuaTable, type LuaValue } from './value.ts';
 
 /** The hash part that results from setting the fields in order, assuming that no value is nil. */
@@ -14,9 +14,9 @@ export interface Layout {
   readonly nodes: readonly unknown[];
   readonly lastFree: number;
   /** For each field, the index of its value in the node array. */
-  readonly places: readonly number[];
+  readonly valueIndexes: readonly number[];
   /** Whether the keys all hash to different slots. If so, a nil value doesn't affect where the other keys go. */
-  readonly isApart: boolean;
+  readonly isCollisionFree: boolean;
 }
 
 /**
@@ -26,11 +26,11 @@ export interface Layout {
 export function layoutOf(names: readonly string[], table = new LuaTable(0, names.length)): Layout {
   for (const name of names) table.setString(name, hashString(name), true);
   const nodes = table.nodes.map((slot) => (slot === true ? undefined : slot));
-  const places = names.map((name) => nodes.indexOf(name) + VALUE);
-  const isApart = names.every(
-    (name, i) => places[i] === mainPosition(name, hashString(name), table.mask) + VALUE,
+  const valueIndexes = names.map((name) => nodes.indexOf(name) + VALUE_OFFSET);
+  const isCollisionFree = names.every(
+    (name, i) => valueIndexes[i] === mainPosition(name, hashString(name), table.mask) + VALUE_OFFSET,
   );
-  return { nodes, lastFree: table.lastFree, places, isApart };
+  return { nodes, lastFree: table.lastFree, valueIndexes, isCollisionFree };
 }
 
 /**
@@ -38,7 +38,7 @@ export function layoutOf(names: readonly string[], table = new LuaTable(0, names
  * table.
  */
 export function fieldTable(name: string, value: LuaValue): LuaTable {
-  return new LuaTable().withNodes([name, value, END, hashString(name)], STRIDE);
+  return new LuaTable().withNodes([name, value, END_OF_CHAIN, hashString(name)], NODE_STRIDE);
 }
 
 /**

@@ -1,10 +1,10 @@
 /**
- * Tracks the globals that compiled code may treat as constants. Once `fix` is called, no script can change them, so
+ * Tracks the globals that compiled code may treat as constants. Once `freeze` is called, no script can change them, so
  * their values are embedded in the generated code. The exceptions are KEYS and ARGV, which the host sets before each
  * run.
  */
 import { hashString } from './hash.ts';
-import { VALUE } from './lua-table.ts';
+import { VALUE_OFFSET } from './lua-table.ts';
 import { LuaTable, type LuaValue } from './value.ts';
 
 export class FixedGlobals {
@@ -12,7 +12,7 @@ export class FixedGlobals {
   readonly #stringMetatable: LuaTable;
   /** The globals that the host sets, each with the index of its value in the table's node array. */
   readonly #nodeIndexes = new Map<string, number>();
-  #isFixed = false;
+  #isFrozen = false;
 
   constructor(globals: LuaTable, stringMetatable: LuaTable) {
     this.#globals = globals;
@@ -20,12 +20,12 @@ export class FixedGlobals {
   }
 
   /**
-   * Declares a global that the host sets, always to a table. Call this before `fix`. Returns the index of its value in
+   * Declares a global that the host sets, always to a table. Call this before `freeze`. Returns the index of its value in
    * the node array.
    */
-  add(name: string): number {
+  declareHostGlobal(name: string): number {
     this.#globals.set(name, new LuaTable());
-    const place = this.#globals.placeOf(name, hashString(name)) + VALUE;
+    const place = this.#globals.nodeOffsetOf(name, hashString(name)) + VALUE_OFFSET;
     this.#nodeIndexes.set(name, place);
     return place;
   }
@@ -34,13 +34,13 @@ export class FixedGlobals {
    * Returns the index of a host-defined global in the node array (the hash part) of the globals table. Returns
    * undefined for any other name.
    */
-  placeOf(name: string): number | undefined {
-    return this.#isFixed ? this.#nodeIndexes.get(name) : undefined;
+  nodeIndexOf(name: string): number | undefined {
+    return this.#isFrozen ? this.#nodeIndexes.get(name) : undefined;
   }
 
   /** Marks the globals as immutable. Call this once all globals have been defined. */
-  fix(): void {
-    this.#isFixed = true;
+  freeze(): void {
+    this.#isFrozen = true;
   }
 
   /** The value of a field if it is immutable, otherwise undefined. */
@@ -52,12 +52,12 @@ export class FixedGlobals {
   /** The string method with this name if it is immutable, otherwise undefined. */
   methodOf(name: string): LuaValue {
     const methods =
-      this.#isFixed && this.#stringMetatable.readonly ? this.#stringMetatable.get('__index') : undefined;
+      this.#isFrozen && this.#stringMetatable.readonly ? this.#stringMetatable.get('__index') : undefined;
     return methods instanceof LuaTable ? this.fieldOf(methods, name) : undefined;
   }
 
   /** The value of a global if it is immutable, otherwise undefined. */
   valueOf(name: string): LuaValue {
-    return this.#isFixed && !this.#nodeIndexes.has(name) ? this.#globals.get(name) : undefined;
+    return this.#isFrozen && !this.#nodeIndexes.has(name) ? this.#globals.get(name) : undefined;
   }
 }

@@ -16,19 +16,19 @@ let isValkey = false;
  * Selects Valkey's or Redis's table behaviour. Returns the previous setting, which the caller must restore on leaving
  * the VM.
  */
-export function enterTables(ofValkey: boolean): boolean {
+export function setValkeyTables(ofValkey: boolean): boolean {
   const outer = isValkey;
   isValkey = ofValkey;
   return outer;
 }
 
 /** Runs `action` with Valkey's or Redis's table behaviour. Creating a VM and compiling for it need this too. */
-export function withTables<Result>(ofValkey: boolean, action: () => Result): Result {
-  const outer = enterTables(ofValkey);
+export function withValkeyTables<Result>(ofValkey: boolean, action: () => Result): Result {
+  const outer = setValkeyTables(ofValkey);
   try {
     return action();
   } finally {
-    enterTables(outer);
+    setValkeyTables(outer);
   }
 }
 
@@ -55,11 +55,11 @@ export function hashString(text: string): number {
   // Check for free heap first, because reading a concatenated string may force V8 to flatten it into a new copy (see
   // cons-string.ts).
   checkHeapRoom(text.length);
-  return isValkey ? murmur(text) : hashOfLua(text);
+  return isValkey ? murmur(text) : luaStringHash(text);
 }
 
 /** Lua's string hash (luaS_newlstr in lstring.c). As in Redis, it hashes every character. */
-function hashOfLua(text: string): number {
+function luaStringHash(text: string): number {
   let hash = text.length | 0;
   for (let i = text.length - 1; i >= 0; i--) {
     hash ^= ((hash << 5) + (hash >>> 2) + text.charCodeAt(i)) | 0;
@@ -73,10 +73,10 @@ function murmur(text: string): number {
   const blocks = length & ~3;
   let hash = length;
   for (let i = 0; i < blocks; i += 4) {
-    hash ^= scrambled(bytesAt(text, i, 4));
+    hash ^= scrambleBlock(bytesAt(text, i, 4));
     hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
   }
-  if (blocks < length) hash ^= scrambled(bytesAt(text, blocks, length - blocks));
+  if (blocks < length) hash ^= scrambleBlock(bytesAt(text, blocks, length - blocks));
   hash ^= length;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
@@ -90,7 +90,7 @@ function bytesAt(text: string, start: number, count: number): number {
   return value;
 }
 
-function scrambled(block: number): number {
+function scrambleBlock(block: number): number {
   const product = Math.imul(block, 0xcc9e2d51);
   return Math.imul((product << 15) | (product >>> 17), 0x1b873593);
 }

@@ -9,21 +9,29 @@
  * V8 can inline.
  */
 import { ceilLog2, chooseArraySize, countKey, type KeyCounts, newKeyCounts } from './array-size.ts';
-import { ArrayTail, PART_SIZE, partStart } from './array-tail.ts';
+import { ArrayTail, SEGMENT_SIZE, segmentStart } from './array-tail.ts';
 import { hashNumber, hashString } from './hash.ts';
-import { countNamed, END, extendedArray, newArray, newNodes, type Slot, STRIDE } from './slots.ts';
+import {
+  countNonNumericKeys,
+  END_OF_CHAIN,
+  extendedArray,
+  NODE_STRIDE,
+  newArray,
+  newNodes,
+  type Slot,
+} from './slots.ts';
 
-export const VALUE = 1;
-const NEXT = 2;
-const HASH = 3;
+export const VALUE_OFFSET = 1;
+const NEXT_OFFSET = 2;
+const HASH_OFFSET = 3;
 /** Array parts up to this size get a fast path for appending, which skips the key count of a full rehash. */
-const SMALL_ARRAY = 64;
+const MAX_SMALL_ARRAY_SIZE = 64;
 
 /** The node array shared by all tables with an empty hash part (dummynode in ltable.c). It is never written to. */
-const NO_NODES: Slot[] = [undefined, undefined, END, 0];
+const EMPTY_NODES: Slot[] = [undefined, undefined, END_OF_CHAIN, 0];
 
 /** The shared empty array part. Index 0 is always unused, so that an element's index equals its key. */
-const NO_ARRAY: Slot[] = [undefined];
+const EMPTY_ARRAY: Slot[] = [undefined];
 
 /** The result of `nextCursor` if the key is not in the table. */
 export const INVALID_KEY = -2;
@@ -33,7 +41,7 @@ export const INVALID_KEY = -2;
  * a modulus.
  */
 export function mainPosition(key: unknown, hash: number, mask: number): number {
-  if (typeof key === 'string' || typeof key === 'boolean') return (hash & mask) * STRIDE;
+  if (typeof key === 'string' || typeof key === 'boolean') return (hash & mask) * NODE_STRIDE;
   return numberPosition(hash, mask);
 }
 
@@ -42,7 +50,7 @@ export function mainPosition(key: unknown, hash: number, mask: number): number {
  * integer division instead of calling fmod.
  */
 function numberPosition(hash: number, mask: number): number {
-  return (((hash >>> 0) % ((mask | 1) >>> 0)) | 0) * STRIDE;
+  return (((hash >>> 0) % ((mask | 1) >>> 0)) | 0) * NODE_STRIDE;
 }
 
 /** The binary search in luaH_getn. `array[to]` must be nil, and `array[from]` non-nil unless `from` is 0. */
@@ -61,22 +69,22 @@ function borderIn(array: readonly unknown[], from: number, to: number): number {
  * A Lua table. value.ts instantiates it with `LuaValue`. It has no subclasses, because V8 constructs those more slowly.
  */
 export class LuaTable<Value> {
-  /** The array part up to PART_SIZE: `array[k]` is t[k]. Public, because compiled code uses it directly. */
-  array = NO_ARRAY as (Value | undefined)[];
-  /** The part of a long array beyond PART_SIZE. */
+  /** The array part up to SEGMENT_SIZE: `array[k]` is t[k]. Public, because compiled code uses it directly. */
+  array = EMPTY_ARRAY as (Value | undefined)[];
+  /** The part of a long array beyond SEGMENT_SIZE. */
   #tail: ArrayTail<Value> | undefined = undefined;
   /** The hash part's nodes, in one flat array (see `STRIDE`). Public, because compiled code uses it directly. */
-  nodes = NO_NODES;
+  nodes = EMPTY_NODES;
   /** The number of hash nodes minus 1. The node count is always a power of two, so this value works as a bit mask. */
   mask = 0;
   /** `lastfree` in ltable.c, as an offset. All nodes at or above it are in use. */
   lastFree = 0;
   /**
    * The node offsets of keys that are objects, such as tables and functions. C Lua hashes their addresses; we use a
-   * counter (`#addresses`) instead.
+   * counter (`#addressCounter`) instead.
    */
-  #objects: Map<unknown, number> | undefined = undefined;
-  #addresses = 0;
+  #offsetByObjectKey: Map<unknown, number> | undefined = undefined;
+  #addressCounter = 0;
   metatable: LuaTable<Value> | undefined = undefined;
   /** If set, assignment, `rawset` and `setmetatable` raise "Attempt to modify a readonly table". */
   readonly = false;
@@ -86,13 +94,13 @@ export class LuaTable<Value> {
    * several other functions, and together they must fit in V8's inlining budget.
    */
   constructor(arraySize = 0, hashSize = 0) {
-    if (arraySize > PART_SIZE) this.reserveArray(arraySize);
+    if (arraySize > SEGMENT_SIZE) this.reserveArray(arraySize);
     else if (arraySize > 0) this.array = newArray(arraySize) as (Value | undefined)[];
     if (hashSize > 0) this.#addNodes(1 << ceilLog2(hashSize));
   }
 
   #addNodes(size: number): void {
-    this.withNodes(newNodes(size), size * STRIDE);
+    this.withNodes(newNodes(size), size * NODE_STRIDE);
   }
 
   /**
@@ -101,7 +109,7 @@ export class LuaTable<Value> {
    */
   withNodes(nodes: Slot[], lastFree: number): this {
     this.nodes = nodes;
-    this.mask = nodes.length / STRIDE - 1;
+    this.mask = nodes.length / NODE_STRIDE - 1;
     this.lastFree = lastFree;
     return this;
   }
@@ -111,33 +119,34 @@ export class LuaTable<Value> {
     if (typeof key === 'string') return this.getString(key, hashString(key));
     if (typeof key === 'number') return this.getNumber(key);
     if (key === undefined) return undefined;
-    const at = this.#findOther(key);
-    return at === END ? undefined : (this.nodes[at + VALUE] as Value | undefined);
+    const at = this.#findOtherKey(key);
+    return at === END_OF_CHAIN ? undefined : (this.nodes[at + VALUE_OFFSET] as Value | undefined);
   }
 
   /** The offset of a string key's node, even if its value is nil, or END if there is no such node. */
-  placeOf(key: string, hash: number): number {
+  nodeOffsetOf(key: string, hash: number): number {
     const nodes = this.nodes;
-    let at = (hash & this.mask) * STRIDE;
+    let at = (hash & this.mask) * NODE_STRIDE;
     // Comparing the hash first avoids comparing the characters of other keys.
-    while (at !== END && (nodes[at + HASH] !== hash || nodes[at] !== key)) at = nodes[at + NEXT] as number;
+    while (at !== END_OF_CHAIN && (nodes[at + HASH_OFFSET] !== hash || nodes[at] !== key))
+      at = nodes[at + NEXT_OFFSET] as number;
     return at;
   }
 
   getString(key: string, hash: number): Value | undefined {
-    const at = this.placeOf(key, hash);
-    return at === END ? undefined : (this.nodes[at + VALUE] as Value | undefined);
+    const at = this.nodeOffsetOf(key, hash);
+    return at === END_OF_CHAIN ? undefined : (this.nodes[at + VALUE_OFFSET] as Value | undefined);
   }
 
   getNumber(key: number): Value | undefined {
     const array = this.array;
     if ((key | 0) === key && key > 0) {
       if (key < array.length) return array[key];
-      if (this.#tail !== undefined && key <= this.#tail.last) return this.#tail.get(key);
+      if (this.#tail !== undefined && key <= this.#tail.lastKey) return this.#tail.get(key);
     }
-    if (this.nodes === NO_NODES) return undefined;
+    if (this.nodes === EMPTY_NODES) return undefined;
     const at = this.#findNumber(key, hashNumber(key));
-    return at === END ? undefined : (this.nodes[at + VALUE] as Value | undefined);
+    return at === END_OF_CHAIN ? undefined : (this.nodes[at + VALUE_OFFSET] as Value | undefined);
   }
 
   /** Sets the value of a key, which must not be nil or NaN. As in C, a new key gets a node even if the value is nil. */
@@ -145,17 +154,17 @@ export class LuaTable<Value> {
     if (typeof key === 'string') this.setString(key, hashString(key), value);
     else if (typeof key === 'number') this.setNumber(key, value);
     else {
-      const at = this.#findOther(key);
-      if (at !== END) this.nodes[at + VALUE] = value;
-      else this.#insert(key, typeof key === 'boolean' ? Number(key) : ++this.#addresses, value);
+      const at = this.#findOtherKey(key);
+      if (at !== END_OF_CHAIN) this.nodes[at + VALUE_OFFSET] = value;
+      else this.#insert(key, typeof key === 'boolean' ? Number(key) : ++this.#addressCounter, value);
     }
   }
 
   /** Sets the value of a string key. Returns the offset of its node if the key existed, END if it is new. */
   setString(key: string, hash: number, value: Value | undefined): number {
-    const at = this.placeOf(key, hash);
-    if (at === END) this.#insert(key, hash, value);
-    else this.nodes[at + VALUE] = value;
+    const at = this.nodeOffsetOf(key, hash);
+    if (at === END_OF_CHAIN) this.#insert(key, hash, value);
+    else this.nodes[at + VALUE_OFFSET] = value;
     return at;
   }
 
@@ -166,14 +175,14 @@ export class LuaTable<Value> {
         array[key] = value;
         return;
       }
-      if (this.#tail !== undefined && key <= this.#tail.last) {
+      if (this.#tail !== undefined && key <= this.#tail.lastKey) {
         this.#tail.set(key, value);
         return;
       }
     }
     const hash = hashNumber(key);
-    const at = this.nodes === NO_NODES ? END : this.#findNumber(key, hash);
-    if (at !== END) this.nodes[at + VALUE] = value;
+    const at = this.nodes === EMPTY_NODES ? END_OF_CHAIN : this.#findNumber(key, hash);
+    if (at !== END_OF_CHAIN) this.nodes[at + VALUE_OFFSET] = value;
     else this.#insert(key, hash, value);
   }
 
@@ -187,33 +196,33 @@ export class LuaTable<Value> {
    * times slower.
    */
   #arraySize(): number {
-    return this.#tail === undefined ? this.array.length - 1 : this.#tail.last;
+    return this.#tail === undefined ? this.array.length - 1 : this.#tail.lastKey;
   }
 
   /** Lua's `#` (luaH_getn). */
   length(): number {
     const { array } = this;
     const size = array.length - 1;
-    if (this.#tail !== undefined) return this.#longLength(this.#tail);
+    if (this.#tail !== undefined) return this.#segmentedLength(this.#tail);
     if (size > 0 && array[size] === undefined) return borderIn(array, 0, size);
-    return this.nodes === NO_NODES ? size : this.#borderBeyond(size);
+    return this.nodes === EMPTY_NODES ? size : this.#borderBeyond(size);
   }
 
   /**
    * `#` for a segmented array part. Once the binary search has narrowed to one segment, it continues directly in that
    * array.
    */
-  #longLength(tail: ArrayTail<Value>): number {
+  #segmentedLength(tail: ArrayTail<Value>): number {
     let low = 0;
-    let high = tail.last;
+    let high = tail.lastKey;
     if (tail.get(high) !== undefined) return this.#borderBeyond(high);
-    while (high - partStart(low) > PART_SIZE) {
+    while (high - segmentStart(low) > SEGMENT_SIZE) {
       const middle = (low + high) >> 1;
-      if ((middle > PART_SIZE ? tail.get(middle) : this.array[middle]) === undefined) high = middle;
+      if ((middle > SEGMENT_SIZE ? tail.get(middle) : this.array[middle]) === undefined) high = middle;
       else low = middle;
     }
-    const start = partStart(low);
-    return start + borderIn(start === 0 ? this.array : tail.partAfter(start), low - start, high - start);
+    const start = segmentStart(low);
+    return start + borderIn(start === 0 ? this.array : tail.segmentAfter(start), low - start, high - start);
   }
 
   /**
@@ -226,9 +235,9 @@ export class LuaTable<Value> {
     if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= this.#arraySize())
       return this.advance(key);
     let at: number;
-    if (typeof key === 'string') at = this.placeOf(key, hashString(key));
-    else at = typeof key === 'number' ? this.#findNumber(key, hashNumber(key)) : this.#findOther(key);
-    return at === END ? INVALID_KEY : this.advance(this.#arraySize() + 1 + at / STRIDE);
+    if (typeof key === 'string') at = this.nodeOffsetOf(key, hashString(key));
+    else at = typeof key === 'number' ? this.#findNumber(key, hashNumber(key)) : this.#findOtherKey(key);
+    return at === END_OF_CHAIN ? INVALID_KEY : this.advance(this.#arraySize() + 1 + at / NODE_STRIDE);
   }
 
   /**
@@ -241,44 +250,48 @@ export class LuaTable<Value> {
     for (; next < array.length; next++) if (array[next] !== undefined) return next;
     // Detect a long array part by its length, which is already loaded. Reading `#tail` here would cost a tenth of a
     // `pairs` loop's time.
-    if (array.length > PART_SIZE) return this.#advanceInLong(next);
-    for (let at = (next - array.length) * STRIDE + VALUE; at < nodes.length; at += STRIDE, next++)
+    if (array.length > SEGMENT_SIZE) return this.#advanceInSegments(next);
+    for (
+      let at = (next - array.length) * NODE_STRIDE + VALUE_OFFSET;
+      at < nodes.length;
+      at += NODE_STRIDE, next++
+    )
       if (nodes[at] !== undefined) return next;
-    return END;
+    return END_OF_CHAIN;
   }
 
-  #advanceInLong(first: number): number {
+  #advanceInSegments(first: number): number {
     const { nodes } = this;
     const size = this.#arraySize();
     let next = first;
     for (; next <= size; next++) if (this.getNumber(next) !== undefined) return next;
-    for (let at = (next - size - 1) * STRIDE; at < nodes.length; at += STRIDE)
-      if (nodes[at + VALUE] !== undefined) return size + 1 + at / STRIDE;
-    return END;
+    for (let at = (next - size - 1) * NODE_STRIDE; at < nodes.length; at += NODE_STRIDE)
+      if (nodes[at + VALUE_OFFSET] !== undefined) return size + 1 + at / NODE_STRIDE;
+    return END_OF_CHAIN;
   }
 
   keyAt(cursor: number): unknown {
     const { length } = this.array;
     if (cursor < length) return cursor;
-    return length > PART_SIZE ? this.#keyInLong(cursor) : this.nodes[(cursor - length) * STRIDE];
+    return length > SEGMENT_SIZE ? this.#keyInSegments(cursor) : this.nodes[(cursor - length) * NODE_STRIDE];
   }
 
-  #keyInLong(cursor: number): unknown {
+  #keyInSegments(cursor: number): unknown {
     const size = this.#arraySize();
-    return cursor <= size ? cursor : this.nodes[(cursor - size - 1) * STRIDE];
+    return cursor <= size ? cursor : this.nodes[(cursor - size - 1) * NODE_STRIDE];
   }
 
   valueAt(cursor: number): Value | undefined {
     const { array } = this;
     if (cursor < array.length) return array[cursor];
-    if (array.length > PART_SIZE) return this.#valueInLong(cursor);
-    return this.nodes[(cursor - array.length) * STRIDE + VALUE] as Value | undefined;
+    if (array.length > SEGMENT_SIZE) return this.#valueInSegments(cursor);
+    return this.nodes[(cursor - array.length) * NODE_STRIDE + VALUE_OFFSET] as Value | undefined;
   }
 
-  #valueInLong(cursor: number): Value | undefined {
+  #valueInSegments(cursor: number): Value | undefined {
     const size = this.#arraySize();
     if (cursor <= size) return this.getNumber(cursor);
-    return this.nodes[(cursor - size - 1) * STRIDE + VALUE] as Value | undefined;
+    return this.nodes[(cursor - size - 1) * NODE_STRIDE + VALUE_OFFSET] as Value | undefined;
   }
 
   /**
@@ -286,7 +299,7 @@ export class LuaTable<Value> {
    * or the values don't fit in one segment.
    */
   replaceArray(values: readonly (Value | undefined)[]): boolean {
-    if (this.nodes !== NO_NODES || values.length > PART_SIZE) return false;
+    if (this.nodes !== EMPTY_NODES || values.length > SEGMENT_SIZE) return false;
     const array = newArray(values.length) as (Value | undefined)[];
     for (let i = 0; i < values.length; i++) array[i + 1] = values[i];
     this.array = array;
@@ -294,20 +307,20 @@ export class LuaTable<Value> {
   }
 
   /** Swaps everything except the read-only flag with another table. */
-  exchange(other: LuaTable<Value>): void {
+  swapContents(other: LuaTable<Value>): void {
     [this.array, other.array] = [other.array, this.array];
     [this.#tail, other.#tail] = [other.#tail, this.#tail];
     [this.nodes, other.nodes] = [other.nodes, this.nodes];
     [this.mask, other.mask] = [other.mask, this.mask];
     [this.lastFree, other.lastFree] = [other.lastFree, this.lastFree];
-    [this.#objects, other.#objects] = [other.#objects, this.#objects];
-    [this.#addresses, other.#addresses] = [other.#addresses, this.#addresses];
+    [this.#offsetByObjectKey, other.#offsetByObjectKey] = [other.#offsetByObjectKey, this.#offsetByObjectKey];
+    [this.#addressCounter, other.#addressCounter] = [other.#addressCounter, this.#addressCounter];
     [this.metatable, other.metatable] = [other.metatable, this.metatable];
   }
 
   /** Grows the array part to at least `size`. Used by SETLIST with many values. */
   reserveArray(size: number): void {
-    if (size > this.#arraySize()) this.#resize(size, this.nodes === NO_NODES ? 0 : this.mask + 1);
+    if (size > this.#arraySize()) this.#resize(size, this.nodes === EMPTY_NODES ? 0 : this.mask + 1);
   }
 
   #borderBeyond(size: number): number {
@@ -334,16 +347,17 @@ export class LuaTable<Value> {
     const nodes = this.nodes;
     let at = numberPosition(hash, this.mask);
     // Compare the hash first. V8 compares small integers inline, but needs a call for keys of mixed types.
-    while (at !== END && (nodes[at + HASH] !== hash || nodes[at] !== key)) at = nodes[at + NEXT] as number;
+    while (at !== END_OF_CHAIN && (nodes[at + HASH_OFFSET] !== hash || nodes[at] !== key))
+      at = nodes[at + NEXT_OFFSET] as number;
     return at;
   }
 
-  #findOther(key: unknown): number {
-    if (typeof key !== 'boolean') return this.#objects?.get(key) ?? END;
+  #findOtherKey(key: unknown): number {
+    if (typeof key !== 'boolean') return this.#offsetByObjectKey?.get(key) ?? END_OF_CHAIN;
     const nodes = this.nodes;
-    let at = (Number(key) & this.mask) * STRIDE;
-    for (; at !== END; at = nodes[at + NEXT] as number) if (nodes[at] === key) return at;
-    return END;
+    let at = (Number(key) & this.mask) * NODE_STRIDE;
+    for (; at !== END_OF_CHAIN; at = nodes[at + NEXT_OFFSET] as number) if (nodes[at] === key) return at;
+    return END_OF_CHAIN;
   }
 
   /**
@@ -353,19 +367,19 @@ export class LuaTable<Value> {
   #insert(key: unknown, hash: number, value: Value | undefined): void {
     let nodes = this.nodes;
     let at = mainPosition(key, hash, this.mask);
-    if (nodes[at + VALUE] !== undefined || nodes === NO_NODES) {
-      const free = this.#takeFree();
-      if (free === END) {
+    if (nodes[at + VALUE_OFFSET] !== undefined || nodes === EMPTY_NODES) {
+      const free = this.#takeFreeNode();
+      if (free === END_OF_CHAIN) {
         this.#rehash(key);
         this.#insertAfterRehash(key, hash, value);
         return;
       }
       nodes = this.nodes;
-      const other = mainPosition(nodes[at], nodes[at + HASH] as number, this.mask);
+      const other = mainPosition(nodes[at], nodes[at + HASH_OFFSET] as number, this.mask);
       if (other !== at) this.#relocateNode(other, at, free);
       else {
-        nodes[free + NEXT] = nodes[at + NEXT];
-        nodes[at + NEXT] = free;
+        nodes[free + NEXT_OFFSET] = nodes[at + NEXT_OFFSET];
+        nodes[at + NEXT_OFFSET] = free;
         at = free;
       }
     }
@@ -379,37 +393,38 @@ export class LuaTable<Value> {
 
   #writeNode(at: number, key: unknown, hash: number, value: Value | undefined): void {
     const nodes = this.nodes;
-    if (nodes[at] !== undefined) this.#objects?.delete(nodes[at]);
+    if (nodes[at] !== undefined) this.#offsetByObjectKey?.delete(nodes[at]);
     nodes[at] = key;
-    nodes[at + VALUE] = value;
-    nodes[at + HASH] = hash;
-    if (typeof key === 'object' || typeof key === 'function') (this.#objects ??= new Map()).set(key, at);
+    nodes[at + VALUE_OFFSET] = value;
+    nodes[at + HASH_OFFSET] = hash;
+    if (typeof key === 'object' || typeof key === 'function')
+      (this.#offsetByObjectKey ??= new Map()).set(key, at);
   }
 
   /** Moves the node at `at` to `free`, and relinks the chain that starts at its main position, `main`. */
   #relocateNode(main: number, at: number, free: number): void {
     const nodes = this.nodes;
     let before = main;
-    while (nodes[before + NEXT] !== at) before = nodes[before + NEXT] as number;
-    nodes[before + NEXT] = free;
+    while (nodes[before + NEXT_OFFSET] !== at) before = nodes[before + NEXT_OFFSET] as number;
+    nodes[before + NEXT_OFFSET] = free;
     const moved = nodes[at];
     nodes[free] = moved;
-    nodes[free + VALUE] = nodes[at + VALUE];
-    nodes[free + NEXT] = nodes[at + NEXT];
-    nodes[free + HASH] = nodes[at + HASH];
-    if (this.#objects?.has(moved)) this.#objects.set(moved, free);
+    nodes[free + VALUE_OFFSET] = nodes[at + VALUE_OFFSET];
+    nodes[free + NEXT_OFFSET] = nodes[at + NEXT_OFFSET];
+    nodes[free + HASH_OFFSET] = nodes[at + HASH_OFFSET];
+    if (this.#offsetByObjectKey?.has(moved)) this.#offsetByObjectKey.set(moved, free);
     nodes[at] = undefined;
-    nodes[at + VALUE] = undefined;
-    nodes[at + NEXT] = END;
+    nodes[at + VALUE_OFFSET] = undefined;
+    nodes[at + NEXT_OFFSET] = END_OF_CHAIN;
   }
 
   /** Finds a free node, going down from the last one found (ltable.c getfreepos). */
-  #takeFree(): number {
+  #takeFreeNode(): number {
     while (this.lastFree > 0) {
-      this.lastFree -= STRIDE;
+      this.lastFree -= NODE_STRIDE;
       if (this.nodes[this.lastFree] === undefined) return this.lastFree;
     }
-    return END;
+    return END_OF_CHAIN;
   }
 
   /**
@@ -419,8 +434,8 @@ export class LuaTable<Value> {
   #isAppendToFullArray(key: unknown): boolean {
     const { array } = this;
     const size = array.length - 1;
-    if (key !== array.length || size > SMALL_ARRAY || (size & (size - 1)) !== 0) return false;
-    if (this.nodes !== NO_NODES) return false;
+    if (key !== array.length || size > MAX_SMALL_ARRAY_SIZE || (size & (size - 1)) !== 0) return false;
+    if (this.nodes !== EMPTY_NODES) return false;
     for (let i = 1; i <= size; i++) if (array[i] === undefined) return false;
     return true;
   }
@@ -434,7 +449,7 @@ export class LuaTable<Value> {
       return;
     }
     if (typeof extra !== 'number' && this.array.length === 1) {
-      const live = countNamed(this.nodes);
+      const live = countNonNumericKeys(this.nodes);
       if (live >= 0) {
         this.#resize(0, live + 1);
         return;
@@ -443,8 +458,8 @@ export class LuaTable<Value> {
     const keyCounts = newKeyCounts();
     this.#countArray(keyCounts);
     const nodes = this.nodes;
-    for (let at = 0; at < nodes.length; at += STRIDE) {
-      if (nodes[at + VALUE] === undefined) continue;
+    for (let at = 0; at < nodes.length; at += NODE_STRIDE) {
+      if (nodes[at + VALUE_OFFSET] === undefined) continue;
       countKey(nodes[at], keyCounts);
       keyCounts.total++;
     }
@@ -479,13 +494,13 @@ export class LuaTable<Value> {
     const oldSize = this.#arraySize();
     const size = hashSize === 0 ? 0 : 1 << ceilLog2(hashSize);
     // This throws if the heap is too full, so do it before changing anything.
-    const tail = ArrayTail.upTo(arraySize, oldTail);
-    const headSize = Math.min(arraySize, PART_SIZE);
+    const tail = ArrayTail.forSize(arraySize, oldTail);
+    const headSize = Math.min(arraySize, SEGMENT_SIZE);
     const array = headSize >= oldArray.length ? extendedArray(oldArray, headSize) : oldArray;
-    this.nodes = size === 0 ? NO_NODES : newNodes(size);
+    this.nodes = size === 0 ? EMPTY_NODES : newNodes(size);
     this.mask = size === 0 ? 0 : size - 1;
-    this.lastFree = size * STRIDE;
-    this.#objects = undefined;
+    this.lastFree = size * NODE_STRIDE;
+    this.#offsetByObjectKey = undefined;
     this.array = (headSize < array.length - 1 ? array.slice(0, headSize + 1) : array) as (
       | Value
       | undefined
@@ -495,13 +510,13 @@ export class LuaTable<Value> {
       const value = i < oldArray.length ? oldArray[i] : oldTail?.get(i);
       if (value !== undefined) this.setNumber(i, value);
     }
-    for (let at = oldNodes.length - STRIDE; at >= 0; at -= STRIDE) {
-      const value = oldNodes[at + VALUE] as Value | undefined;
+    for (let at = oldNodes.length - NODE_STRIDE; at >= 0; at -= NODE_STRIDE) {
+      const value = oldNodes[at + VALUE_OFFSET] as Value | undefined;
       if (value === undefined) continue;
       const key = oldNodes[at];
       if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= arraySize)
         this.setNumber(key, value);
-      else this.#insert(key, oldNodes[at + HASH] as number, value);
+      else this.#insert(key, oldNodes[at + HASH_OFFSET] as number, value);
     }
   }
 }

@@ -10,8 +10,8 @@ export function numberToString(value: number): string {
   return formatG(value, 14);
 }
 
-const DECIMAL = /^[ \t\n\v\f\r]*([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[ \t\n\v\f\r]*$/;
-const SPECIAL =
+const DECIMAL_PATTERN = /^[ \t\n\v\f\r]*([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[ \t\n\v\f\r]*$/;
+const HEX_OR_SPECIAL_PATTERN =
   /^[ \t\n\v\f\r]*([+-]?)(?:(0[xX])([0-9a-fA-F]*)(\.[0-9a-fA-F]*)?(?:[pP]([+-]?\d+))?|(inf(?:inity)?)|(nan(?:\([0-9a-zA-Z_]*\))?))[ \t\n\v\f\r]*$/i;
 
 /**
@@ -25,14 +25,14 @@ const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, i) => 10 ** i
  * Converts a string to a number (lua_str2number, which is glibc's `strtod`). Returns undefined if it isn't a number.
  */
 export function stringToNumber(text: string): number | undefined {
-  return shortDecimal(text) ?? anyNumber(text);
+  return parseShortDecimal(text) ?? parseAnyNumber(text);
 }
 
 /**
  * Fast path for the most common input: digits with an optional minus sign and decimal point. It is five times as fast
- * as `anyNumber`.
+ * as `parseAnyNumber`.
  */
-function shortDecimal(text: string): number | undefined {
+function parseShortDecimal(text: string): number | undefined {
   const { length } = text;
   const isNegative = length > 1 && text.charCodeAt(0) === 45;
   let value = 0;
@@ -51,12 +51,12 @@ function shortDecimal(text: string): number | undefined {
   return isNegative ? -value : value;
 }
 
-function anyNumber(text: string): number | undefined {
+function parseAnyNumber(text: string): number | undefined {
   const nul = text.indexOf('\0');
-  if (nul >= 0) return anyNumber(text.slice(0, nul));
-  const decimal = DECIMAL.exec(text);
+  if (nul >= 0) return parseAnyNumber(text.slice(0, nul));
+  const decimal = DECIMAL_PATTERN.exec(text);
   if (decimal !== null) return Number(decimal[1]);
-  const special = SPECIAL.exec(text);
+  const special = HEX_OR_SPECIAL_PATTERN.exec(text);
   if (special === null) return undefined;
   const sign = special[1] === '-' ? -1 : 1;
   if (special[6] !== undefined) return sign * Infinity;

@@ -7,15 +7,15 @@ import { heapRoomBytes } from '../../base/memory/heap.ts';
 export type Slot = unknown;
 
 /** Each node takes four slots in the flat array: key, value, offset of the next node, and hash. */
-export const STRIDE = 4;
+export const NODE_STRIDE = 4;
 /** The `next` offset that ends a collision chain. */
-export const END = -1;
+export const END_OF_CHAIN = -1;
 
 /** An array or hash part with more slots than this is only allocated if the heap has room for twice its size. */
 const MAX_UNCHECKED_LENGTH = 2 ** 18;
 const SLOT_BYTES = 8;
 /** Arrays of up to this length are copied with a loop, which is faster than `concat`. */
-const SHORT_LENGTH = 128;
+const MAX_LOOP_COPY_LENGTH = 128;
 /**
  * The maximum number of slots. For an array part, this is C Lua's limit. A hash part can have only a quarter as many
  * nodes, because V8 limits the length of arrays.
@@ -31,12 +31,12 @@ const NIL: Slot = undefined;
  * Prefilled arrays from which new hash and array parts are sliced or concatenated. With `push`, a long array would take
  * three times as long to build, and V8 would reserve room for 17 elements in a short one.
  */
-const FREE_NODES = repeated([NIL, NIL, END, 0], 256);
-const NILS = repeated([NIL], 1024);
+const FREE_NODES = repeatPattern([NIL, NIL, END_OF_CHAIN, 0], 256);
+const NILS = repeatPattern([NIL], 1024);
 /** The maximum number of arguments for `concat`, so that they fit on the stack. */
-const MAX_PARTS = 4096;
+const MAX_CONCAT_ARGUMENTS = 4096;
 
-function repeated(pattern: readonly Slot[], times: number): readonly Slot[] {
+function repeatPattern(pattern: readonly Slot[], times: number): readonly Slot[] {
   return Array.from({ length: times }, () => pattern).flat();
 }
 
@@ -44,7 +44,7 @@ function repeated(pattern: readonly Slot[], times: number): readonly Slot[] {
  * Checks that the heap has room for `length` slots, because V8 aborts the process when it runs out.
  * @throws RangeError if it doesn't
  */
-export function checkRoom(length: number): void {
+export function checkRoomForSlots(length: number): void {
   if (length <= MAX_UNCHECKED_LENGTH) return;
   const bytes = 2 * SLOT_BYTES * length;
   if (length > MAX_LENGTH || heapRoomBytes(bytes) < bytes) throw new RangeError('no room for a table');
@@ -53,10 +53,10 @@ export function checkRoom(length: number): void {
 /**
  * Builds an array of `length` elements from `start` followed by repeats of `pattern`, copying each element only once.
  */
-function extended(start: readonly Slot[], pattern: readonly Slot[], length: number): Slot[] {
+function extendWithPattern(start: readonly Slot[], pattern: readonly Slot[], length: number): Slot[] {
   const missing = length - start.length;
   let part = pattern;
-  while (part.length * MAX_PARTS < missing) part = part.concat(part);
+  while (part.length * MAX_CONCAT_ARGUMENTS < missing) part = part.concat(part);
   const parts = new Array<readonly Slot[]>(Math.floor(missing / part.length)).fill(part);
   return start.concat(...parts, part.slice(0, missing % part.length));
 }
@@ -66,13 +66,31 @@ function extended(start: readonly Slot[], pattern: readonly Slot[], length: numb
  * @throws RangeError if the heap is too full
  */
 export function newNodes(size: number): Slot[] {
-  if (size === 1) return [NIL, NIL, END, 0];
-  if (size === 2) return [NIL, NIL, END, 0, NIL, NIL, END, 0];
-  if (size === 4) return [NIL, NIL, END, 0, NIL, NIL, END, 0, NIL, NIL, END, 0, NIL, NIL, END, 0];
-  const length = size * STRIDE;
+  if (size === 1) return [NIL, NIL, END_OF_CHAIN, 0];
+  if (size === 2) return [NIL, NIL, END_OF_CHAIN, 0, NIL, NIL, END_OF_CHAIN, 0];
+  if (size === 4)
+    return [
+      NIL,
+      NIL,
+      END_OF_CHAIN,
+      0,
+      NIL,
+      NIL,
+      END_OF_CHAIN,
+      0,
+      NIL,
+      NIL,
+      END_OF_CHAIN,
+      0,
+      NIL,
+      NIL,
+      END_OF_CHAIN,
+      0,
+    ];
+  const length = size * NODE_STRIDE;
   if (length <= FREE_NODES.length) return FREE_NODES.slice(0, length);
-  checkRoom(length);
-  return extended([], FREE_NODES, length);
+  checkRoomForSlots(length);
+  return extendWithPattern([], FREE_NODES, length);
 }
 
 /**
@@ -85,8 +103,8 @@ export function newArray(size: number): Slot[] {
   if (size === 3) return [NIL, NIL, NIL, NIL];
   if (size === 4) return [NIL, NIL, NIL, NIL, NIL];
   if (size < NILS.length) return NILS.slice(0, size + 1);
-  checkRoom(size);
-  return extended([], NILS, size + 1);
+  checkRoomForSlots(size);
+  return extendWithPattern([], NILS, size + 1);
 }
 
 /**
@@ -94,9 +112,9 @@ export function newArray(size: number): Slot[] {
  * @throws RangeError if the heap is too full
  */
 export function extendedArray(array: readonly Slot[], size: number): Slot[] {
-  if (array.length > SHORT_LENGTH || size >= NILS.length) {
-    checkRoom(size);
-    return extended(array, NILS, size + 1);
+  if (array.length > MAX_LOOP_COPY_LENGTH || size >= NILS.length) {
+    checkRoomForSlots(size);
+    return extendWithPattern(array, NILS, size + 1);
   }
   const longer = NILS.slice(0, size + 1);
   for (let i = 1; i < array.length; i++) longer[i] = array[i];
@@ -107,9 +125,9 @@ export function extendedArray(array: readonly Slot[], size: number): Slot[] {
  * Counts the nodes with a non-nil value. Returns -1 if any of their keys is a number, which might belong in the array
  * part.
  */
-export function countNamed(nodes: readonly Slot[]): number {
+export function countNonNumericKeys(nodes: readonly Slot[]): number {
   let live = 0;
-  for (let at = 0; at < nodes.length; at += STRIDE) {
+  for (let at = 0; at < nodes.length; at += NODE_STRIDE) {
     if (nodes[at + 1] === undefined) continue;
     if (typeof nodes[at] === 'number') return -1;
     live++;

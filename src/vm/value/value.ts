@@ -48,12 +48,12 @@ export interface LuaFunction {
   /** Set for all builtins; `coroutine.create` and `string.dump` do not accept them. */
   isBuiltin?: true;
   /** For a builtin that always returns exactly one value, the type of that value. */
-  gives?: 'value' | 'number' | 'string';
+  resultType?: 'value' | 'number' | 'string';
   /**
    * Specialises a builtin for calls whose first argument is this constant string. Returns undefined if there is no
    * faster version.
    */
-  knowing?: (first: string) => LuaFunction | undefined;
+  specialize?: (first: string) => LuaFunction | undefined;
   /** For a math builtin that compiled code can inline, the name of its operation (see compile/builtin-call.ts). */
   operation?: string;
   /** For a closure that started out interpreted, its compiled equivalent. */

@@ -1,16 +1,17 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { noteScriptCalls, takeCaller } from '../../../src/base/debug/script-caller.ts';
+import { recordScriptCalls, takeCaller } from '../../../src/base/debug/script-caller.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
 it('the debugger finds the application line that called a script, unless two lines made the same call', () => {
   vi.stubEnv('TIDELOCK_DEBUG', 'yes');
   const client = { send: (_: readonly unknown[]) => {} };
-  noteScriptCalls(client, 'send', (words: readonly unknown[]) => words);
+  recordScriptCalls(client, 'send', (words: readonly unknown[]) => words);
   client.send(['evalsha', 'sha', 1, Buffer.from('a'), 5]);
   client.send(['FCALL', 'f', 1, 'b']);
   client.send(['FCALL', 'f', 1, 'b']);
-  const test = 'reports the source line of a recorded script call, unless two lines made the same call';
+  const test =
+    'the debugger finds the application line that called a script, unless two lines made the same call';
   expect(takeCaller(['b'])).toEqual({ place: undefined, test });
   expect(takeCaller(['a', '5'])).toEqual({
     place: expect.stringMatching(/script-caller\.test\.ts:\d+$/),

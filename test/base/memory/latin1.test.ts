@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
-import { MAX_EDITED_LENGTH, textAt, withByte } from '../../../src/base/memory/latin1.ts';
+import { MAX_EDITED_LENGTH, readLatin1, withByte } from '../../../src/base/memory/latin1.ts';
 
 test('textAt decodes a buffer range of any length as Latin-1', () => {
   const buffer = Buffer.from(Array.from({ length: 600 }, (_, i) => (i * 7) & 0xff));
   for (let length = 0; length <= 300; length++)
-    expect(textAt(buffer, 5, length)).toBe(buffer.subarray(5, 5 + length).toString('latin1'));
+    expect(readLatin1(buffer, 5, length)).toBe(buffer.subarray(5, 5 + length).toString('latin1'));
 });
 
 test("textAt returns a string that later changes to the buffer don't affect", () => {
   const buffer = Buffer.from('abcdefghijklmnopqrstuvwxyz');
-  const texts = [3, 20, 26].map((length) => textAt(buffer, 0, length));
+  const texts = [3, 20, 26].map((length) => readLatin1(buffer, 0, length));
   buffer.fill('!');
   expect(texts.map((text) => text.slice(-3))).toEqual(['abc', 'rst', 'xyz']);
 });

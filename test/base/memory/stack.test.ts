@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkStackRoom, STACK_ROOM } from '../../../src/base/memory/stack.ts';
+import { checkStackRoom, MIN_FREE_STACK_BYTES } from '../../../src/base/memory/stack.ts';
 
 /** A wrapper that V8 may inline the check into. */
 function checkWrapper(): void {
@@ -33,8 +33,8 @@ it.each([0, 1_000, 1_000_000])(
     for (let round = 0; round < 10; round++) {
       const { calls, complaint } = overflowStack();
       const bytes = (984 * 1024 * (calls - complaint)) / calls;
-      expect(bytes).toBeGreaterThan(STACK_ROOM / 2);
-      expect(bytes).toBeLessThan(STACK_ROOM * 2);
+      expect(bytes).toBeGreaterThan(MIN_FREE_STACK_BYTES / 2);
+      expect(bytes).toBeLessThan(MIN_FREE_STACK_BYTES * 2);
     }
   },
 );

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatGFast } from '../../../src/base/number/g-format.ts';
-import { generalFormat } from '../../../src/base/number/number.ts';
+import { formatGeneral } from '../../../src/base/number/number.ts';
 import { SEED } from '../../support/seed.ts';
 
 const anyDouble = fc.oneof(
@@ -17,7 +17,7 @@ it('the %g fast path returns the same digits as the general algorithm, or undefi
       const text = formatGFast(value, precision);
       if (text === undefined) return;
       given++;
-      expect(text).toBe(generalFormat(value, precision, false));
+      expect(text).toBe(formatGeneral(value, precision, false));
     }),
     { seed: Number(SEED), numRuns: 5000 },
   );

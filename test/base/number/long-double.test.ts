@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
-import { addFloatTexts } from '../../../src/base/number/long-double.ts';
+import { addFloatStrings } from '../../../src/base/number/long-double.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 
 describe("INCRBYFLOAT's long double addition", () => {
@@ -13,13 +13,13 @@ describe("INCRBYFLOAT's long double addition", () => {
     ['0', '1e-20', '0'],
     ['0', '1.1e-17', '0.00000000000000001'],
   ])('%s + %s is %s', (value, increment, expected) => {
-    expect(addFloatTexts(bytes(value), bytes(increment))).toEqual({ kind: 'sum', text: expected });
+    expect(addFloatStrings(bytes(value), bytes(increment))).toEqual({ kind: 'sum', text: expected });
   });
 
   it('distinguishes an invalid value, an invalid increment and a non-finite result', () => {
-    expect(addFloatTexts(bytes('x'), bytes('1')).kind).toBe('bad-value');
-    expect(addFloatTexts(bytes('1'), bytes('1 ')).kind).toBe('bad-increment');
-    expect(addFloatTexts(bytes('1'), bytes('inf')).kind).toBe('not-finite');
+    expect(addFloatStrings(bytes('x'), bytes('1')).kind).toBe('bad-value');
+    expect(addFloatStrings(bytes('1'), bytes('1 ')).kind).toBe('bad-increment');
+    expect(addFloatStrings(bytes('1'), bytes('inf')).kind).toBe('not-finite');
   });
 });
 
@@ -52,7 +52,7 @@ describe.skipIf(!oracleAvailable)('INCRBYFLOAT sums match redis-server (needs re
 });
 
 function frameOf(a: string, b: string): string {
-  const sum = addFloatTexts(bytes(a), bytes(b));
+  const sum = addFloatStrings(bytes(a), bytes(b));
   if (sum.kind === 'sum') return `$${sum.text.length}\r\n${sum.text}\r\n`;
   return sum.kind === 'not-finite'
     ? '-ERR increment would produce NaN or Infinity\r\n'

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import {
-  exponentialFormat,
-  fixedFormat,
+  formatExponential,
+  formatFixed,
   formatG,
   parseDouble,
   parseInt64,
@@ -135,9 +135,9 @@ describe("doubles are formatted like C's printf", () => {
   });
 
   it('rounds exact ties to the even digit', () => {
-    expect([0.5, 1.5, 2.5, 3.5].map((value) => fixedFormat(value, 0))).toEqual(['0', '2', '2', '4']);
-    expect([0.125, 0.375].map((value) => fixedFormat(value, 2))).toEqual(['0.12', '0.38']);
-    expect([25, 35, 9.5].map((value) => exponentialFormat(value, 0))).toEqual(['2e+01', '4e+01', '1e+01']);
+    expect([0.5, 1.5, 2.5, 3.5].map((value) => formatFixed(value, 0))).toEqual(['0', '2', '2', '4']);
+    expect([0.125, 0.375].map((value) => formatFixed(value, 2))).toEqual(['0.12', '0.38']);
+    expect([25, 35, 9.5].map((value) => formatExponential(value, 0))).toEqual(['2e+01', '4e+01', '1e+01']);
   });
 });
 
@@ -157,8 +157,8 @@ const anyDouble = fc.oneof(
 describe.skipIf(lua.status !== 0)("doubles are formatted like lua5.1's string.format (needs lua5.1)", () => {
   const rows: readonly (readonly [spec: string, print: (value: number) => string])[] = [
     ...[1, 2, 13, 14, 15, 17, 30].map((p) => [`%.${p}g`, (v: number) => formatG(v, p)] as const),
-    ...[0, 1, 3, 20, 99].map((p) => [`%.${p}f`, (v: number) => fixedFormat(v, p)] as const),
-    ...[0, 5, 20].map((p) => [`%.${p}e`, (v: number) => exponentialFormat(v, p)] as const),
+    ...[0, 1, 3, 20, 99].map((p) => [`%.${p}f`, (v: number) => formatFixed(v, p)] as const),
+    ...[0, 5, 20].map((p) => [`%.${p}e`, (v: number) => formatExponential(v, p)] as const),
   ];
 
   it.each(rows)('gives the same output as lua5.1 for random doubles in the format %s', (spec, print) => {

@@ -5,7 +5,7 @@ import { EOL, tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { asFunction, withLoader } from '../../../build/chunk.ts';
+import { rewriteImportsToLoader, wrapInFunction } from '../../../build/chunk.ts';
 
 const LOADER = fileURLToPath(new URL('../../../src/base/package-loader/loader.cjs', import.meta.url));
 
@@ -15,7 +15,7 @@ function loaderOf(chunks: Readonly<Record<string, string>>) {
   const files = Object.entries(chunks).map(([name, text]) => {
     const file = () => {
       read.push(name);
-      return new Function('require', `return {${JSON.stringify(name)}:${asFunction(text)}}`)(
+      return new Function('require', `return {${JSON.stringify(name)}:${wrapInFunction(text)}}`)(
         createRequire(import.meta.url),
       );
     };
@@ -68,10 +68,10 @@ it('a dynamic import() loads a chunk or a package through require', async () => 
 
 it("an ES module's chunk imports are rewritten to use the loader, but its package imports are not", () => {
   const text = 'import"./order.js";import{a as b}from"./shared.js";import{it}from"vitest";it(b);';
-  expect(withLoader(text)).toBe('const{a:b}=$load("shared");import{it}from"vitest";it(b);');
+  expect(rewriteImportsToLoader(text)).toBe('const{a:b}=$load("shared");import{it}from"vitest";it(b);');
 });
 
-const versionFile = (version: string) => `exports.main=${asFunction(`var v="${version}";export{v};`)};`;
+const versionFile = (version: string) => `exports.main=${wrapInFunction(`var v="${version}";export{v};`)};`;
 
 it.each<[string, (path: string) => void]>([
   ['removed', (path) => rmSync(path)],

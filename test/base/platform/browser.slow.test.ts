@@ -5,13 +5,13 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { forBrowsers } from '../../../build/browser.ts';
+import { browserBuildOptions } from '../../../build/browser.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
 
 async function bundle(): Promise<string> {
   const { outputFiles } = await build({
-    ...forBrowsers('0'),
+    ...browserBuildOptions('0'),
     entryPoints: [fileURLToPath(new URL('../../../src/embedded/engine/engine.ts', import.meta.url))],
     globalName: 'tidelock',
   });

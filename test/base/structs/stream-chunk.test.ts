@@ -42,18 +42,23 @@ describe('StreamChunk', () => {
   it('counts field names only once if later entries use the same names', () => {
     const chunk = new StreamChunk();
     chunk.append(streamId(5, 0), fields);
-    const first = chunk.bytes;
+    const first = chunk.listpackBytes;
     chunk.append(streamId(5, 1), fields);
-    const same = chunk.bytes - first;
+    const same = chunk.listpackBytes - first;
     chunk.append(streamId(5, 2), [bytes('g'), bytes('v')]);
-    expect(chunk.bytes - first - same).toBe(same + stringSize(bytes('g')) + integerSize(1));
+    expect(chunk.listpackBytes - first - same).toBe(same + stringSize(bytes('g')) + integerSize(1));
   });
 
   it('leaves a tombstone for a removed entry', () => {
     const chunk = new StreamChunk();
     for (let seq = 0; seq < 3; seq++) chunk.append(streamId(5, seq), fields);
     expect([chunk.remove(1), chunk.remove(1)]).toEqual([true, false]);
-    expect([chunk.length, chunk.live, chunk.deleted, chunk.fieldsAt(1)]).toEqual([3, 2, 1, undefined]);
+    expect([chunk.length, chunk.liveCount, chunk.deletedCount, chunk.fieldsAt(1)]).toEqual([
+      3,
+      2,
+      1,
+      undefined,
+    ]);
     expect([chunk.lowerBound(streamId(5, 1)), chunk.idAt(1), chunk.isAfter(streamId(4, 9))]).toEqual([
       1,
       { ms: 5, seq: 1 },
@@ -61,6 +66,6 @@ describe('StreamChunk', () => {
     ]);
     const copy = chunk.clone();
     copy.remove(0);
-    expect([copy.live, chunk.live, copy.bytes]).toEqual([1, 2, chunk.bytes]);
+    expect([copy.liveCount, chunk.liveCount, copy.listpackBytes]).toEqual([1, 2, chunk.listpackBytes]);
   });
 });

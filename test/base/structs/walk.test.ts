@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import { Dict } from '../../../src/base/structs/dict.ts';
-import type { GradualWalk } from '../../../src/base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../src/base/structs/hash-table/walk.ts';
 import { KeySet } from '../../../src/base/structs/key-set.ts';
 import { Ring } from '../../../src/base/structs/ring.ts';
 import { ZSetTree } from '../../../src/embedded/keyspace/value/zset-tree.ts';
@@ -18,7 +18,11 @@ const run = fc.record({ size: fc.nat(50), changes: fc.array(change, { maxLength:
 type Change = { readonly kind: number; readonly at: number; readonly count: number };
 
 /** Applies the changes, advancing the walk by a few steps in between. */
-function interleave(walk: GradualWalk, changes: readonly Change[], apply: (change: Change) => void): void {
+function interleave(
+  walk: IncrementalWalk,
+  changes: readonly Change[],
+  apply: (change: Change) => void,
+): void {
   for (const each of changes) {
     if (each.kind === 0) {
       let left = each.count;
@@ -41,7 +45,7 @@ describe('iterating over a collection in several steps, while it is modified bet
           const key = bytes(`k${at}`);
           if (kind < 5) dict.delete(key);
           else if (kind < 8) dict.set(key, -count - 1);
-          else if (kind < 10) dict.enter(key, -99);
+          else if (kind < 10) dict.findOrInsert(key, -99);
           else if (kind === 10 && dict.size > 0) dict.setAt(at % dict.size, -7);
           else if (dict.size > 0 && at === 3) dict.removeInOrder(at % dict.size);
         });

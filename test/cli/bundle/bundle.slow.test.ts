@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { addBundle } from '../../../src/cli/bundle/command.ts';
+import { addBundleCommand } from '../../../src/cli/bundle/command.ts';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine, type CommandLine, type ProcessResult } from '../../support/cli/command-line.ts';
 
@@ -39,7 +39,7 @@ async function run(...words: readonly string[]): Promise<ProcessResult> {
     }),
   ];
   const program = new Command().exitOverride();
-  addBundle(program);
+  addBundleCommand(program);
   try {
     process.chdir(directory);
     await program.parseAsync(['bundle', ...words], { from: 'user' });

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { lcovOf } from '../../../src/cli/coverage/lcov.ts';
-import { tableOf } from '../../../src/cli/coverage/table.ts';
+import { formatLcov } from '../../../src/cli/coverage/lcov.ts';
+import { formatTable } from '../../../src/cli/coverage/table.ts';
 import { FileCoverage } from '../../../src/script-tools/coverage/file-coverage.ts';
-import { withLua } from '../../../src/script-tools/coverage/istanbul.ts';
+import { mergeLuaCoverage } from '../../../src/script-tools/coverage/istanbul.ts';
 import { fromEmbeddedScript } from '../../../src/script-tools/coverage/project-coverage.ts';
 import { Project } from '../../../src/script-tools/project/project.ts';
 
@@ -29,7 +29,7 @@ function example(): readonly FileCoverage[] {
 }
 
 it('the table lists uncovered lines, or the lines of uncovered branches if every line ran', () => {
-  expect(tableOf(example(), { isColoured: false })).toBe(`\
+  expect(formatTable(example(), { isColoured: false })).toBe(`\
 ---------------|---------|----------|---------|-------------------
 File           | % Lines | % Branch | % Funcs | Uncovered Line #s
 ---------------|---------|----------|---------|-------------------
@@ -41,7 +41,7 @@ All files      |   57.14 |       50 |      50 |
 });
 
 it('lcov has a record for each file', () => {
-  expect(lcovOf(example().slice(0, 1)).split('\n')).toEqual([
+  expect(formatLcov(example().slice(0, 1)).split('\n')).toEqual([
     'TN:',
     'SF:lua/half.lua',
     'FN:1,f',
@@ -69,7 +69,7 @@ it('lcov marks a branch as reached if its line ran', () => {
       { line: 2, hits: [0, 0] },
     ],
   });
-  expect(lcovOf([file]).match(/^BRDA.*/gm)).toEqual([
+  expect(formatLcov([file]).match(/^BRDA.*/gm)).toEqual([
     'BRDA:1,0,0,0',
     'BRDA:1,0,1,1',
     'BRDA:1,1,0,0',
@@ -89,7 +89,7 @@ it("Istanbul's JSON gives items on one line distinct locations, so that merging 
     ],
   });
   const { fnMap = {}, branchMap = {} } =
-    withLua({}, [file], { root: '/', scripts: [] })[resolve('/a.lua')] ?? {};
+    mergeLuaCoverage({}, [file], { root: '/', scripts: [] })[resolve('/a.lua')] ?? {};
   for (const map of [fnMap, branchMap]) {
     const places = Object.values(map).map((item) => JSON.stringify(Reflect.get(item, 'loc')));
     expect(new Set(places).size).toBe(2);
@@ -98,7 +98,7 @@ it("Istanbul's JSON gives items on one line distinct locations, so that merging 
 
 it("Istanbul's JSON contains the hit counts", () => {
   const { s, f, b, path } =
-    withLua({}, example(), { root: '/home', scripts: [] })[resolve('/home/lua/half.lua')] ?? {};
+    mergeLuaCoverage({}, example(), { root: '/home', scripts: [] })[resolve('/home/lua/half.lua')] ?? {};
   expect({ s, f, b, path }).toEqual({
     s: { 0: 2, 1: 2, 2: 0, 3: 0, 4: 2, 5: 0 },
     f: { 0: 0, 1: 1 },
@@ -111,6 +111,6 @@ it('a script line that consists of a JavaScript template placeholder does not co
   const source = `run(\`redis.call('PING')\n  \${more}\n  \${isSlow ? 'wait()' : ''}\nreturn 1\`);`;
   const { scripts } = new Project(new Map([['a.ts', source]]), '.');
   expect(
-    scripts.map((script) => [...(fromEmbeddedScript(script).lines.get('a.ts')?.values() ?? [])]),
+    scripts.map((script) => [...(fromEmbeddedScript(script).lineMapsByFile.get('a.ts')?.values() ?? [])]),
   ).toEqual([[1, 4]]);
 });

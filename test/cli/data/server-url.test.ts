@@ -6,19 +6,19 @@ const LOCAL = { host: '127.0.0.1', port: 6379 };
 
 describe('parseServerUrl', () => {
   it.each([
-    ['redis://', { address: LOCAL, shown: '127.0.0.1:6379' }],
+    ['redis://', { address: LOCAL, displayAddress: '127.0.0.1:6379' }],
     ['REDIS://db.example', { address: { host: 'db.example', port: 6379 } }],
     ['redis://db:7000/3', { address: { host: 'db', port: 7000 }, db: '3' }],
     ['redis://:7000/', { address: { host: '127.0.0.1', port: 7000 } }],
-    ['redis://[::1]:7000', { address: { host: '::1', port: 7000 }, shown: '[::1]:7000' }],
+    ['redis://[::1]:7000', { address: { host: '::1', port: 7000 }, displayAddress: '[::1]:7000' }],
     ['redis://db?timeout=5', { address: { host: 'db', port: 6379 } }],
     ['rediss://db', { isTls: true }],
-    ['redis://secret@db', { password: 'secret', shown: 'db:6379' }],
+    ['redis://secret@db', { password: 'secret', displayAddress: 'db:6379' }],
     ['redis://:secret@db', { password: 'secret' }],
     ['redis://me:secret@db', { user: 'me', password: 'secret' }],
     ['redis://me:s%40cret@db', { user: 'me', password: 's@cret' }],
     ['redis://:a#b/c?d@e%@db:1/2', { password: 'a#b/c?d@e%', address: { host: 'db', port: 1 }, db: '2' }],
-    ['unix:///run/redis.sock', { address: { path: '/run/redis.sock' }, shown: '/run/redis.sock' }],
+    ['unix:///run/redis.sock', { address: { path: '/run/redis.sock' }, displayAddress: '/run/redis.sock' }],
     ['unix://:secret@/run/redis.sock', { address: { path: '/run/redis.sock' }, password: 'secret' }],
   ])('parses %s', (text, parts) => {
     expect(parseServerUrl(text)).toMatchObject(parts);

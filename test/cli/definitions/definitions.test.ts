@@ -4,22 +4,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
-import { definitions, writeDefinitions } from '../../../src/cli/definitions/definitions.ts';
+import { generateDefinitionFiles, writeDefinitions } from '../../../src/cli/definitions/definitions.ts';
 import { makeSandboxes, memberOf, namesIn } from '../../../src/script-tools/lint/sandbox/globals.ts';
 import { withSlashes } from '../../support/project-files.ts';
 
-const files = definitions();
+const files = generateDefinitionFiles();
 const lua = Object.entries(files).filter(([name]) => name.endsWith('.lua'));
 const sandboxes = makeSandboxes();
 
 it.each(lua)('the generated editor type definitions in %s are valid Lua', (_name, text) => {
-  sandboxes.vm.read(fromText(text), '@definitions');
+  sandboxes.vm.compileLazily(fromText(text), '@definitions');
 });
 
 it.each(['redis', 'cjson', 'cmsgpack', 'struct', 'bit'])(
   'the editor type definitions declare every member of the Lua library %s',
   (library) => {
-    const { table } = memberOf(sandboxes.script, library, '') ?? {};
+    const { table } = memberOf(sandboxes.scriptGlobals, library, '') ?? {};
     const members = table?.kind === 'library' ? namesIn(table.members) : [];
     const all = lua.map(([, text]) => text).join('\n');
     const [, own = ''] = new RegExp(`---@class ${library}\\n([\\s\\S]*?)\\n${library} = {}`).exec(all) ?? [];

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { sarifOf } from '../../../src/cli/lint/sarif.ts';
+import { formatSarif } from '../../../src/cli/lint/sarif.ts';
 
 it('contains the fields that SARIF 2.1.0 requires, with paths encoded as URI references', () => {
   const rules = [{ rule: 'syntax', text: 'it does not compile', severity: 'error' as const }];
   const diagnostic = { rule: 'syntax', severity: 'warning', message: 'here' } as const;
-  const log = sarifOf('a tool', rules, [
+  const log = formatSarif('a tool', rules, [
     { ...diagnostic, file: 'lua/a #1?.lua', line: 2, column: 3 },
     { ...diagnostic, file: 'b.lua', line: 1 },
     { ...diagnostic, file: resolve('/c.lua'), line: 1 },

@@ -41,7 +41,7 @@ it('captures the last failed call with its data, file and caller, so that the pl
   });
   expect(readSavedCall(directory)).toEqual(found);
   const workbench = new Workbench();
-  if (found.dataset !== undefined) workbench.load(found.dataset);
+  if (found.dataset !== undefined) workbench.loadDataset(found.dataset);
   const rest = { functionName: '', data: '', server: '', nowMs: 0, script: '', keys: '', args: '' };
   const run = await workbench.run({ ...rest, ...found.input }, async () => true);
   expect(run).toMatchObject({

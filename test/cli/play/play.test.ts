@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { createRequestHandler, type PlayOptions } from '../../../src/cli/play/play.ts';
-import { sampleInput } from '../../../src/cli/play/sample-input.ts';
+import { guessSampleInput } from '../../../src/cli/play/sample-input.ts';
 import type { Project } from '../../../src/script-tools/playground/protocol.ts';
 import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { withSlashes } from '../../support/project-files.ts';
@@ -66,7 +66,7 @@ describe('tidelock play', () => {
       { functionName: 'f', keys: 'key' },
     ],
   ])('generates working sample keys and arguments for %s', (script, input) => {
-    expect(sampleInput(fromText(script), false)).toMatchObject(input);
+    expect(guessSampleInput(fromText(script), false)).toMatchObject(input);
   });
 
   it('opens a script with a generated sample call if no keys or arguments are given', async () => {
@@ -78,7 +78,7 @@ describe('tidelock play', () => {
     const { files, dataset } = await projectFor([directory], { before });
     expect(files).toHaveLength(2);
     const workbench = new Workbench();
-    if (dataset !== undefined) workbench.load(dataset);
+    if (dataset !== undefined) workbench.loadDataset(dataset);
     const script =
       "return {redis.call('GET', 'a'), redis.call('PTTL', 'a'), redis.call('ZRANGE', 'z', 0, -1)}";
     const input = { script, functionName: '', keys: '', args: '', data: '', server: '', nowMs: 1e12 };

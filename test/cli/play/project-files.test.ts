@@ -30,7 +30,7 @@ function ask(
   { method = 'GET', headers = {}, text = '' }: RequestOptions = {},
 ): Promise<PageResponse | undefined> {
   const query = new URLSearchParams({ path: withSlashes(join(directory, path)) });
-  return files.answer({ path: 'file', query, method, headers, text: async () => text });
+  return files.handleRequest({ path: 'file', query, method, headers, text: async () => text });
 }
 
 const versionOf = (answer: PageResponse | undefined): string => answer?.headers?.etag ?? '';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { packagesOf } from '../../../src/cli/portable/installed-package.ts';
+import { findScriptPackages } from '../../../src/cli/portable/installed-package.ts';
 
 let root: string;
 beforeEach(() => {
@@ -23,7 +23,7 @@ it('finds the package that contains a script, however its string literals are es
   install('other', 'module.exports = "local count = redis.call(1)"');
   install('@scope/limiter', `module.exports = ${JSON.stringify(script)}`);
   const elsewhere = "return redis.call('get', 'what no package has')";
-  expect([...packagesOf([script, elsewhere, 'return 1'], join(root))]).toEqual([
+  expect([...findScriptPackages([script, elsewhere, 'return 1'], join(root))]).toEqual([
     [script, '@scope/limiter 1.2.3'],
   ]);
 });
@@ -31,7 +31,7 @@ it('finds the package that contains a script, however its string literals are es
 it("skips packages whose package.json doesn't mention Redis", () => {
   const script = "return redis.call('hgetall', KEYS[1], tonumber(ARGV[1]))";
   install('plain', script, {});
-  expect(packagesOf([script], root).size).toBe(0);
+  expect(findScriptPackages([script], root).size).toBe(0);
 });
 
 it("doesn't match a package that only contains scattered fragments of a script", () => {
@@ -39,5 +39,5 @@ it("doesn't match a package that only contains scattered fragments of a script",
     'other',
     `"return redis.call('HGET', KEYS[1], 'limit')"; /* ${'-'.repeat(80)} */ 'GET'; 'config'; // ')'`,
   );
-  expect(packagesOf(["return redis.call('GET', 'config')"], root).size).toBe(0);
+  expect(findScriptPackages(["return redis.call('GET', 'config')"], root).size).toBe(0);
 });

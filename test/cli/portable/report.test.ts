@@ -3,16 +3,16 @@ import { expect, it } from 'vitest';
 import {
   checkScripts,
   findingsOf,
-  type LocationsOf,
   resultsOf,
   type ScriptLocation,
+  type ScriptLocator,
 } from '../../../src/cli/portable/finding.ts';
 import { type FormatName, formatReport } from '../../../src/cli/portable/report.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { recordedScripts } from '../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../src/embedded/engine/script/recorded-scripts.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 import type { Target } from '../../../src/embedded/portable/target/row.ts';
-import { targetNamed } from '../../../src/embedded/portable/target/target.ts';
+import { findTarget } from '../../../src/embedded/portable/target/target.ts';
 
 interface ScriptRun {
   readonly source: string;
@@ -29,7 +29,7 @@ function report(
 ): string {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.make = () => recordedScripts(engine.core, recorder);
+  engine.core.scripts.make = () => createRecordingRunner(engine.core, recorder);
   for (const { source, keys = [], args = [] } of Object.values(scripts)) engine.eval(source, keys, args);
   const places = new Map(
     Object.entries(scripts).map(([name, { source, kind = 'file' }]): [string, ScriptLocation] => [
@@ -40,9 +40,9 @@ function report(
       },
     ]),
   );
-  const targets = targetNames.split(' ').map((name) => targetNamed(name) as Target);
-  const recorded = recorder.take().map(([, script]) => script);
-  const placesOf: LocationsOf = ({ source }) => [places.get(source) as ScriptLocation];
+  const targets = targetNames.split(' ').map((name) => findTarget(name) as Target);
+  const recorded = recorder.takeUpdatedScripts().map(([, script]) => script);
+  const placesOf: ScriptLocator = ({ source }) => [places.get(source) as ScriptLocation];
   const judged = checkScripts(recorded, targets);
   const findings = findingsOf(judged, placesOf);
   const results = resultsOf(judged, placesOf, targets);
@@ -71,8 +71,8 @@ script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
 lua/release.lua  ok          ok*
 
-* Dragonfly was only partly checked: ${targetNamed('dragonfly')?.unchecked}
-${targetNamed('dragonfly')?.remark}
+* Dragonfly was only partly checked: ${findTarget('dragonfly')?.unchecked}
+${findTarget('dragonfly')?.remark}
 Not checked, because they did not run: lua/old.lua
 `);
 });

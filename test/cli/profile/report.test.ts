@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { hotLines } from '../../../src/cli/profile/hot-line.ts';
-import { cpuProfileOf, profileTable } from '../../../src/cli/profile/report.ts';
+import { collectHotLines } from '../../../src/cli/profile/hot-line.ts';
+import { buildCpuProfile, formatProfileTables } from '../../../src/cli/profile/report.ts';
 
 const source = `local function read()
   return redis.call('GET', KEYS[1])
@@ -16,7 +16,7 @@ const profile = { runs: 10, ms: 1, scripts: [{ source, places }] };
 const inFile = (_text: string, line: number) => ({ path: 'lua/read.lua', line: line + 1 });
 
 it('the table lists the hottest lines and commands, summed over all processes', () => {
-  expect(profileTable(hotLines([profile, profile], inFile), 20)).toBe(`\
+  expect(formatProfileTables(collectHotLines([profile, profile], inFile), 20)).toBe(`\
   time  in commands  line
 80.0 %       50.0 %  lua/read.lua:3  return redis.call('GET', KEYS[1])
 20.0 %        0.0 %  lua/read.lua:5  return read() .. ARGV[1]
@@ -27,13 +27,15 @@ it('the table lists the hottest lines and commands, summed over all processes', 
 });
 
 it("a script that isn't in any file is named after its first line", () => {
-  const [line] = hotLines([profile], () => undefined);
+  const [line] = collectHotLines([profile], () => undefined);
   expect(line).toMatchObject({ path: '(local function read()…)', line: 2 });
 });
 
 it('the .cpuprofile nests Redis commands under Lua functions, with sample counts per line', () => {
-  const lines = hotLines([profile], inFile);
-  const { nodes, samples, timeDeltas, endTime } = JSON.parse(cpuProfileOf(lines, { root: '/home', ms: 1 }));
+  const lines = collectHotLines([profile], inFile);
+  const { nodes, samples, timeDeltas, endTime } = JSON.parse(
+    buildCpuProfile(lines, { root: '/home', ms: 1 }),
+  );
   const url = pathToFileURL('/home/lua/read.lua').href;
   expect(nodes).toMatchObject([
     { id: 1, callFrame: { functionName: '(root)' }, children: [2, 4] },
@@ -51,7 +53,7 @@ it('the .cpuprofile nests Redis commands under Lua functions, with sample counts
 });
 
 it('the .cpuprofile keeps the path of a file that was given as an absolute path', () => {
-  const lines = hotLines([profile], (_text, line) => ({ path: '/lua/read.lua', line }));
-  const { nodes } = JSON.parse(cpuProfileOf(lines, { root: '/home', ms: 1 }));
+  const lines = collectHotLines([profile], (_text, line) => ({ path: '/lua/read.lua', line }));
+  const { nodes } = JSON.parse(buildCpuProfile(lines, { root: '/home', ms: 1 }));
   expect(nodes.at(-1).callFrame.url).toBe(pathToFileURL('/lua/read.lua').href);
 });

@@ -3,7 +3,7 @@ import { readOptionLines } from '../../../src/cli/serve/option-lines.ts';
 import { settingsOf } from '../../../src/cli/serve/setting.ts';
 
 const read = (...args: string[]) =>
-  readOptionLines(args, ['port', 'quiet']).map((line) => [line.name, ...line.words]);
+  readOptionLines(args, ['port', 'quiet']).map((line) => [line.name, ...line.args]);
 const valuesOf = (...args: string[]) =>
   settingsOf(readOptionLines(args, [])).map(({ parameter, value }) => [parameter.name, value]);
 

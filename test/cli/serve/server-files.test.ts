@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { serverFiles } from '../../../src/cli/serve/server-files.ts';
+import { createServerFiles } from '../../../src/cli/serve/server-files.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
 it.each([
@@ -10,6 +10,6 @@ it.each([
   [undefined, ''],
 ])('INFO reports the absolute path of the configuration file: %s', (configuration, path) => {
   const engine = new Engine();
-  engine.core.files = serverFiles(engine.core, { configuration, users: '' });
+  engine.core.files = createServerFiles(engine.core, { configuration, users: '' });
   expect(engine.call('INFO', 'server')).toContain(`\r\nconfig_file:${path}\r\n`);
 });

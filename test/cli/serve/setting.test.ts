@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readOptionLines } from '../../../src/cli/serve/option-lines.ts';
 import { exposureWarning } from '../../../src/cli/serve/serve.ts';
-import { applySettings, ignoredSettings, settingsOf } from '../../../src/cli/serve/setting.ts';
+import { applySettings, describeIgnoredSettings, settingsOf } from '../../../src/cli/serve/setting.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
 const read = (...args: string[]) => settingsOf(readOptionLines(args, []));
@@ -24,7 +24,7 @@ describe('settings', () => {
   it('are logged as having no effect only if they ask for something that tidelock ignores', () => {
     const args = ['--activedefrag', 'yes', '--locale-collate', '', '--set-max-listpack-entries', '128'];
     const settings = read(...args, '--maxclients', '5', '--syslog-ident=tide');
-    expect(ignoredSettings(new Engine().core, settings)).toEqual([
+    expect(describeIgnoredSettings(new Engine().core, settings)).toEqual([
       '--activedefrag yes has no effect in tidelock',
       '--syslog-ident tide has no effect in tidelock',
     ]);

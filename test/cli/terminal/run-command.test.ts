@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../src/cli/terminal/run-command.ts';
-import { quotedForWindows } from '../../../src/cli/terminal/windows-command.ts';
+import { quoteForWindows } from '../../../src/cli/terminal/windows-command.ts';
 
 it('runCommand passes arguments and environment variables unchanged', async () => {
   const program =
@@ -30,7 +30,7 @@ it.each([
   ['C:\\my folder\\', '"C:\\my folder\\\\"'],
   ['a\\"b', '"a\\\\""b"'],
 ])('quotes %j as %j for the Windows shell', (word, quoted) => {
-  expect(quotedForWindows(word)).toBe(quoted);
+  expect(quoteForWindows(word)).toBe(quoted);
 });
 
 // This simulates Windows with a shell script in place of taskkill.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { differencesOf } from '../../../src/embedded/compat/difference.ts';
-import { isSince } from '../../../src/embedded/compat/release.ts';
+import { isReleaseInRange } from '../../../src/embedded/compat/release.ts';
 
 it('a version-specific behaviour is enabled from the Redis or Valkey version that introduced it', () => {
   expect(differencesOf({ product: 'redis', version: [7, 4] }).checksBitRangeFirst).toBe(false);
@@ -15,8 +15,8 @@ it.each([
   [[8, 4], false],
   [[8, 10], false],
 ] as const)(
-  'isSince tells whether the Redis version %j is in the range from 8.0 up to, but excluding, 8.4',
+  'isReleaseInRange tells whether the Redis version %j is in the range from 8.0 up to, but excluding, 8.4',
   (version, isInRange) => {
-    expect(isSince({ product: 'redis', version }, ['8.0..<8.4', '8.0'])).toBe(isInRange);
+    expect(isReleaseInRange({ product: 'redis', version }, ['8.0..<8.4', '8.0'])).toBe(isInRange);
   },
 );

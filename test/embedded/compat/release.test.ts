@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import {
   includesFeature,
-  isSince,
+  isReleaseInRange,
   NEVER,
   releaseOf,
-  type Since,
+  type SinceVersions,
 } from '../../../src/embedded/compat/release.ts';
 import { type CompatServer, Engine } from '../../../src/index.ts';
-import { describeOrigin } from '../../../src/script-tools/lint/diagnostic/target.ts';
+import { describeSinceVersions } from '../../../src/script-tools/lint/diagnostic/target.ts';
 
 const releaseFor = (product: 'redis' | 'valkey', major: number, minor = 0) =>
   ({ product, version: [major, minor] }) as const;
@@ -32,22 +32,24 @@ describe('server releases', () => {
     },
   );
 
-  it.each<[string, 'redis' | 'valkey', Since, boolean]>([
+  it.each<[string, 'redis' | 'valkey', SinceVersions, boolean]>([
     ['8.10.1', 'redis', ['8.4', NEVER], true],
     ['8.2.0', 'redis', ['8.10', NEVER], false],
     ['8.10.1', 'valkey', ['8.0', NEVER], false],
     ['9.1.2', 'valkey', [NEVER, '9.1'], true],
     ['9.0.3', 'valkey', [NEVER, '9.1'], false],
   ])(
-    'isSince compares version %s of %s numerically, not as text, with the minimum Redis and Valkey versions %j',
+    'isReleaseInRange compares version %s of %s numerically, not as text, with the minimum Redis and Valkey versions %j',
     (version, product, since, expected) => {
-      expect(isSince(releaseOf({ product, version: bytes(version) }), since)).toBe(expected);
+      expect(isReleaseInRange(releaseOf({ product, version: bytes(version) }), since)).toBe(expected);
     },
   );
 
-  it('describeOrigin() names the versions that introduced a feature', () => {
-    expect(describeOrigin({ since: '7.4.0', valkeySince: '9.0.0' })).toBe('Redis 7.4.0 or Valkey 9.0.0');
-    expect(describeOrigin({ since: '', valkeySince: '8.1.0' })).toBe('Valkey 8.1.0');
+  it('describeSinceVersions() names the versions that introduced a feature', () => {
+    expect(describeSinceVersions({ since: '7.4.0', valkeySince: '9.0.0' })).toBe(
+      'Redis 7.4.0 or Valkey 9.0.0',
+    );
+    expect(describeSinceVersions({ since: '', valkeySince: '8.1.0' })).toBe('Valkey 8.1.0');
   });
 });
 

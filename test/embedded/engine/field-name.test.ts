@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, toText } from '../../../src/base/bytes.ts';
-import { encodeFieldName, nameOf } from '../../../src/embedded/engine/field-name.ts';
+import { decodeFieldName, encodeFieldName } from '../../../src/embedded/engine/field-name.ts';
 import { Engine } from '../../../src/index.ts';
 import { codePoint } from '../../support/code-point.ts';
 
@@ -10,8 +10,8 @@ describe('hash field names as object keys', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string({ unit: codePoint }), fc.uint8Array()), (value) => {
         const name = bytes(Buffer.from(value as string).toString('latin1'));
-        if (typeof value === 'string') expect(nameOf(name)).toBe(toText(name));
-        expect(encodeFieldName(nameOf(name))).toBe(name);
+        if (typeof value === 'string') expect(decodeFieldName(name)).toBe(toText(name));
+        expect(encodeFieldName(decodeFieldName(name))).toBe(name);
       }),
     );
   });

@@ -103,7 +103,7 @@ it('JSON writes are replicated', async () => {
 
 it('JSON.MSET and JSON.MGET reply CROSSSLOT on a cluster if their keys are in different hash slots', () => {
   const engine = new Engine({ clock: 'manual' });
-  startSingleNodeCluster(engine.core, { port: 7000, saved: undefined, save: () => {} });
+  startSingleNodeCluster(engine.core, { port: 7000, savedConfig: undefined, saveConfig: () => {} });
   const ours = new OurConnection(engine);
   run(ours, 'CLUSTER ADDSLOTSRANGE 0 16383');
   expect(run(ours, 'JSON.MSET {a}1 $ 1 {a}2 $ 2 | JSON.MSET a $ 1 b $ 2 | JSON.MGET a b $')).toEqual([

@@ -18,7 +18,7 @@ function makeGroup() {
     core,
     /** Replies to these clients if the group is ready, and returns whether it was. */
     answers(waiting: typeof clients): boolean {
-      if (group.isIncomplete(waiting)) return false;
+      if (group.shouldWaitForMore(waiting)) return false;
       group.close(waiting);
       return true;
     },

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Config } from '../../../src/embedded/core/parameter/config.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { DENIED, isDenied } from '../../../src/embedded/network/protected-mode.ts';
+import { isDenied, PROTECTED_MODE_MESSAGE } from '../../../src/embedded/network/protected-mode.ts';
 
 const LOOPBACK = ['127.0.0.1', '127.3.2.1', '::1', '::ffff:127.0.0.1', undefined];
 const REMOTE = ['192.0.2.7', '::ffff:192.0.2.7', '2001:db8::1', 'fe80::1', '1.127.0.0'];
@@ -34,6 +34,6 @@ describe('protected mode', () => {
   });
 
   it('sends its DENIED error as a single RESP line', () => {
-    expect(DENIED).toMatch(/^-DENIED [^\r\n]+\r\n$/);
+    expect(PROTECTED_MODE_MESSAGE).toMatch(/^-DENIED [^\r\n]+\r\n$/);
   });
 });

@@ -4,11 +4,11 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { recordedScripts } from '../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../src/embedded/engine/script/recorded-scripts.ts';
 import { predictResponse, worstOf } from '../../../src/embedded/portable/predict-response.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 import type { Target, Verdict } from '../../../src/embedded/portable/target/row.ts';
-import { targetNamed } from '../../../src/embedded/portable/target/target.ts';
+import { findTarget } from '../../../src/embedded/portable/target/target.ts';
 import { RawConnection } from '../../support/redis/oracle.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../support/redis/redis-cluster.ts';
 
@@ -44,16 +44,18 @@ interface Call {
 const numbered = (names: readonly string[], n: number): readonly string[] =>
   names.map((name) => name.replace('%', String(n)));
 
-const cluster = targetNamed('cluster') as Target;
+const cluster = findTarget('cluster') as Target;
 
 function verdictOf(calls: readonly Call[]): Verdict {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.make = () => recordedScripts(engine.core, recorder);
+  engine.core.scripts.make = () => createRecordingRunner(engine.core, recorder);
   // Ordinary command errors, such as a missing key, are irrelevant here.
   for (const { source, keys, args } of calls)
     engine.eval(source.replace('return redis.call', 'redis.pcall'), keys, args);
-  const recorded = recorder.take().flatMap(([, { uses, flags }]) => uses.map((use) => ({ ...use, flags })));
+  const recorded = recorder
+    .takeUpdatedScripts()
+    .flatMap(([, { uses, flags }]) => uses.map((use) => ({ ...use, flags })));
   return worstOf(recorded.map((use) => predictResponse(cluster, use)))?.verdict ?? 'ok';
 }
 

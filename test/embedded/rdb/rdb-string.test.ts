@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, fromBuffer } from '../../../src/base/bytes.ts';
-import { openPayload, sealPayload } from '../../../src/embedded/rdb/dump-payload.ts';
-import { RdbDamage } from '../../../src/embedded/rdb/rdb-damage.ts';
+import { appendPayloadFooter, verifyPayload } from '../../../src/embedded/rdb/dump-payload.ts';
+import { RdbCorruptionError } from '../../../src/embedded/rdb/rdb-damage.ts';
 import { RdbReader } from '../../../src/embedded/rdb/rdb-reader.ts';
 import { RdbWriter } from '../../../src/embedded/rdb/rdb-writer.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
@@ -42,8 +42,8 @@ describe('RDB string encoding', () => {
     'round-trips the length %d',
     (length) => {
       const writer = new RdbWriter();
-      writer.length(length);
-      expect(new RdbReader(Buffer.from(writer.view())).length()).toBe(length);
+      writer.writeLength(length);
+      expect(new RdbReader(Buffer.from(writer.view())).readLength()).toBe(length);
     },
   );
 
@@ -61,11 +61,11 @@ describe('RDB string encoding', () => {
     ['a compressed string whose length is encoded', [0xc3, 0xc0, 4, 3, 97]],
     ['a compressed string with the wrong uncompressed length', [0xc3, 2, 2, 0, 97]],
   ])('rejects %s', (_what, content) => {
-    expect(() => reader(...content).string()).toThrow(RdbDamage);
+    expect(() => reader(...content).string()).toThrow(RdbCorruptionError);
   });
 
   it('rejects an encoded string where a length is expected', () => {
-    expect(() => reader(0xc0, 1).length()).toThrow(
+    expect(() => reader(0xc0, 1).readLength()).toThrow(
       'expected a length, but found an encoded string (at byte 1)',
     );
   });
@@ -76,7 +76,7 @@ describe('RDB string encoding', () => {
         try {
           expect(typeof new RdbReader(Buffer.from(content)).string()).toBe('string');
         } catch (error) {
-          expect(error).toBeInstanceOf(RdbDamage);
+          expect(error).toBeInstanceOf(RdbCorruptionError);
         }
       }),
       { numRuns: 5000 },
@@ -86,12 +86,12 @@ describe('RDB string encoding', () => {
 
 describe('the version and checksum footer of a payload', () => {
   it('is accepted when intact, and rejected if any byte is changed or missing', () => {
-    const sealed = sealPayload(Buffer.from('content'));
-    expect(openPayload(sealed)?.content.latin1Slice()).toBe(sealed);
+    const sealed = appendPayloadFooter(Buffer.from('content'));
+    expect(verifyPayload(sealed)?.content.latin1Slice()).toBe(sealed);
     for (let i = 0; i < sealed.length; i++) {
       const changed = `${sealed.slice(0, i)}${String.fromCharCode(sealed.charCodeAt(i) ^ 1)}${sealed.slice(i + 1)}`;
-      expect(openPayload(bytes(changed)), `byte ${i}`).toBeUndefined();
-      expect(openPayload(bytes(sealed.slice(0, i))), `cut at ${i}`).toBeUndefined();
+      expect(verifyPayload(bytes(changed)), `byte ${i}`).toBeUndefined();
+      expect(verifyPayload(bytes(sealed.slice(0, i))), `cut at ${i}`).toBeUndefined();
     }
   });
 });
@@ -102,7 +102,7 @@ describe.skipIf(!oracleAvailable)('DUMP of a string (needs redis-server)', () =>
   /** Byte 0 is the type of a string. */
   async function expectSame(text: ByteString): Promise<void> {
     await theirs.call('SET', 'k', text);
-    const sealed = sealPayload(Buffer.concat([Buffer.of(0), encode(text)]));
+    const sealed = appendPayloadFooter(Buffer.concat([Buffer.of(0), encode(text)]));
     expect(await theirs.call('DUMP', 'k')).toBe(`$${sealed.length}\r\n${sealed}\r\n`);
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ScriptLimits } from '../../../src/base/script-call.ts';
-import { type HeapGauge, RunBudget, Stop } from '../../../src/embedded/scripting/run-budget.ts';
+import { type HeapGauge, RunBudget, StopRequest } from '../../../src/embedded/scripting/run-budget.ts';
 import { Unwind } from '../../../src/vm/index.ts';
 
 /** Consumes fuel until something is thrown. Returns how many rations were granted, and why the run stopped. */
@@ -26,35 +26,35 @@ function spend(limits: ScriptLimits | undefined, heap: HeapGauge): { rations: nu
 
 function growing(perLook: number): HeapGauge {
   let usedBytes = 0;
-  return { roomBytes: () => 1e9 - usedBytes, usedBytes: () => (usedBytes += perLook) };
+  return { freeBytes: () => 1e9 - usedBytes, usedBytes: () => (usedBytes += perLook) };
 }
 
-const STABLE_HEAP: HeapGauge = { roomBytes: () => 1e9, usedBytes: () => 0 };
+const STABLE_HEAP: HeapGauge = { freeBytes: () => 1e9, usedBytes: () => 0 };
 
 describe('a script is stopped', () => {
   it('when the heap is full, even without limits', () => {
     let looks = 0;
-    const heap = { roomBytes: () => 3 - looks++, usedBytes: () => 0 };
-    expect(spend(undefined, heap)).toEqual({ rations: 4, reason: new Stop('not enough memory') });
+    const heap = { freeBytes: () => 3 - looks++, usedBytes: () => 0 };
+    expect(spend(undefined, heap)).toEqual({ rations: 4, reason: new StopRequest('not enough memory') });
   });
 
   it('when it has grown the heap by more than maxMemoryBytes', () => {
     expect(spend({ maxMemoryBytes: 1000 }, growing(100))).toEqual({
       rations: 11,
-      reason: new Stop('Script stopped at 1000 bytes of memory...'),
+      reason: new StopRequest('Script stopped at 1000 bytes of memory...'),
     });
   });
 
   it('when timeoutMs has elapsed, and not before', () => {
     expect(spend({ timeoutMs: 7 }, STABLE_HEAP)).toEqual({
       rations: 7,
-      reason: new Stop('Script stopped after 7 ms...'),
+      reason: new StopRequest('Script stopped after 7 ms...'),
     });
   });
 
   it('after maxSteps steps', () => {
     expect(spend({ maxSteps: 1_000_000 }, STABLE_HEAP).reason).toEqual(
-      new Stop('Script stopped after 1000000 steps...'),
+      new StopRequest('Script stopped after 1000000 steps...'),
     );
   });
 });

@@ -102,14 +102,14 @@ describe('with a limit on cached EVAL scripts', () => {
     engine.call('SCRIPT', 'LOAD', 'return 2');
     for (let i = 10; i < 20; i++) engine.eval(`return ${i}`);
     expect([engine.evalsha(early), engine.evalsha(late)]).toEqual([1, 2]);
-    expect(cached(engine)).toMatchObject({ count: 4, evicted: 9 });
+    expect(cached(engine)).toMatchObject({ count: 4, evictedCount: 9 });
     expect(engine.call('INFO', 'stats')).toContain('evicted_scripts:9\r\n');
   });
 
   it('caches only the configured number after 10,000 distinct scripts', () => {
     const engine = limited(500);
     for (let i = 0; i < 10_000; i++) assert.equal(engine.eval(`return ${i}`), i);
-    expect(cached(engine)).toMatchObject({ count: 500, evicted: 9500 });
+    expect(cached(engine)).toMatchObject({ count: 500, evictedCount: 9500 });
     engine.call('SCRIPT', 'FLUSH');
     expect(cached(engine)).toMatchObject({ count: 0, sourceBytes: 0 });
   });
@@ -121,7 +121,7 @@ describe('with a limit on cached EVAL scripts', () => {
     expect(cached(fork)?.count).toBe(2);
     const unlimited = new Engine();
     for (let i = 0; i < 1000; i++) unlimited.eval(`return ${i}`);
-    expect(cached(unlimited)).toMatchObject({ count: 1000, evicted: 0 });
+    expect(cached(unlimited)).toMatchObject({ count: 1000, evictedCount: 0 });
     expect(unlimited.call('INFO')).not.toContain('evicted_scripts');
   });
 });

@@ -18,12 +18,12 @@ describe("a script's shebang line", () => {
     const head = parseShebang(bytes('#!lua flags=no-writes,allow-stale\nreturn 1'));
     expect(head.body).toBe('\nreturn 1');
     expect([...head.flags]).toEqual(['no-writes', 'allow-stale']);
-    expect(head.isCompat).toBe(false);
+    expect(head.lacksShebang).toBe(false);
   });
 
   it('is optional', () => {
     const head = parseShebang(bytes('return 1'));
-    expect([head.body, head.flags.size, head.isCompat]).toEqual(['return 1', 0, true]);
+    expect([head.body, head.flags.size, head.lacksShebang]).toEqual(['return 1', 0, true]);
   });
 
   it.each([

@@ -12,14 +12,16 @@ afterEach(async () => {
 });
 
 /** Starts a node, and returns it with a client and the configuration files that it saves. */
-async function start(saved?: string): Promise<{ engine: Engine; client: RawConnection; files: string[] }> {
+async function start(
+  savedConfig?: string,
+): Promise<{ engine: Engine; client: RawConnection; files: string[] }> {
   const engine = new Engine({ clock: 'manual' });
   closing.push(engine);
   const { port } = await engine.listen();
   const client = await RawConnection.connect(port);
   closing.push(client);
   const files: string[] = [];
-  startSingleNodeCluster(engine.core, { port: 7000, saved, save: (text) => files.push(text) });
+  startSingleNodeCluster(engine.core, { port: 7000, savedConfig, saveConfig: (text) => files.push(text) });
   return { engine, client, files };
 }
 

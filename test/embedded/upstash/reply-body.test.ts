@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { bytes, fromText } from '../../../src/base/bytes.ts';
 import type { Reply } from '../../../src/base/reply.ts';
 import { ReplyBody, TOO_LARGE } from '../../../src/embedded/upstash/reply-body.ts';
-import { commandResponse, streamEvent } from '../../../src/embedded/upstash/response.ts';
+import { commandResponse, encodeServerSentEvent } from '../../../src/embedded/upstash/response.ts';
 
 const textOf = (body: readonly (string | Buffer)[]): string => body.join('');
 
@@ -17,7 +17,7 @@ it.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
     expect(result('json') === buffer.toString()).toBe(true);
     expect(result('base64') === buffer.toString('base64')).toBe(true);
     const event = `data: ${buffer.toString().replaceAll('\r\n', '\ndata: ')}\n\n`;
-    expect(streamEvent(value).toString() === event).toBe(true);
+    expect(encodeServerSentEvent(value).toString() === event).toBe(true);
   },
 );
 
@@ -36,7 +36,7 @@ it.each([
 ])('replaces a reply that is too large %s with an error, and keeps the other replies', (_title, large) => {
   const body = new ReplyBody('json', 200_000);
   for (const [i, reply] of [bytes('before'), large, large, bytes('after')].entries()) {
-    body.punctuate(i === 0 ? '[' : ',');
+    body.appendPunctuation(i === 0 ? '[' : ',');
     body.add(reply);
   }
   const error = TOO_LARGE.text;

@@ -24,7 +24,7 @@ export function decodeInPieces(pieces: readonly string[], mayStop: () => boolean
     decoder.feed(shared, 0, piece.length);
     const violation = drain(decoder, requests, piece === '' ? () => false : mayStop);
     if (violation !== undefined) return { requests, violation };
-    decoder.retain();
+    decoder.copyUnreadInput();
     shared.fill('!');
   }
   return { requests, violation: undefined };

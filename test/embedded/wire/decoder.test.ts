@@ -52,17 +52,17 @@ describe('lookAhead()', () => {
     ]);
     expect(decoder.pendingBytes).toBe(bytesBefore);
     expect([decoder.next(), decoder.argv[1], decoder.command]).toEqual([true, 'key:1', 'the get']);
-    expect([decoder.hasAhead, decoder.lookAhead()]).toEqual([true, []]);
+    expect([decoder.hasLookahead, decoder.lookAhead()]).toEqual([true, []]);
     expect([decoder.next(), decoder.argv[1]]).toEqual([true, 'key:2']);
     expect([decoder.next(), decoder.argv[1]]).toEqual([true, 'key:3']);
-    expect([decoder.hasAhead, decoder.lookAhead(), decoder.next()]).toEqual([false, [], false]);
+    expect([decoder.hasLookahead, decoder.lookAhead(), decoder.next()]).toEqual([false, [], false]);
   });
 
   test('does not exempt the requests it has seen from size limits that are enabled afterwards', () => {
     const decoder = decoderOf(stream + request('mget', ...Array.from({ length: 20 }, String)));
     expect(decoder.lookAhead()).toHaveLength(4);
     decoder.next();
-    decoder.restricted = true;
+    decoder.isUnauthenticated = true;
     expect([decoder.next(), decoder.next()]).toEqual([true, true]);
     expect(() => decoder.next()).toThrow('unauthenticated multibulk length');
   });
@@ -74,7 +74,7 @@ describe('lookAhead()', () => {
         const decoder = decoderOf(few.map((argv) => request(...argv)).join(''));
         const found: ByteString[][] = [];
         for (const isRestricted of restricted) {
-          decoder.restricted = isRestricted;
+          decoder.isUnauthenticated = isRestricted;
           if (isRestricted === (found.length % 2 === 0)) decoder.lookAhead();
           if (!decoder.next()) break;
           found.push(decoder.argv);
@@ -236,7 +236,7 @@ describe('a protocol error', () => {
       const free = decoderOf(stream);
       expect(free.next()).toBe(false);
       const bound = decoderOf(stream);
-      bound.restricted = true;
+      bound.isUnauthenticated = true;
       expect(() => bound.next()).toThrow('Protocol error: unauthenticated');
     },
   );

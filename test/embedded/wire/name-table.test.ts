@@ -17,9 +17,9 @@ test('NameTable.find() is case-insensitive, and at() recognises a spelling in a 
   for (const [i, word] of WORDS.entries()) {
     const upper = word.toUpperCase();
     for (const spelling of [word, upper]) {
-      expect(table.at(Buffer.from(spelling), 0, spelling.length)).toBeUndefined();
+      expect(table.findInBuffer(Buffer.from(spelling), 0, spelling.length)).toBeUndefined();
       expect(table.find(bytes(spelling))).toBe(i);
-      const found = table.at(Buffer.from(`--${spelling}--`), 2, spelling.length);
+      const found = table.findInBuffer(Buffer.from(`--${spelling}--`), 2, spelling.length);
       expect([found?.text, found?.value]).toEqual([spelling, i]);
     }
     expect(table.find(bytes(word.charAt(0) + upper.slice(1)))).toBe(i);
@@ -27,9 +27,9 @@ test('NameTable.find() is case-insensitive, and at() recognises a spelling in a 
 });
 
 test('returns undefined for names that are not in the table', () => {
-  expect(table.at(Buffer.from('abd'), 0, 3)).toBeUndefined();
-  expect(table.at(Buffer.from('aBc'), 0, 3)).toBeUndefined();
-  expect(table.at(Buffer.from('ab\0'), 0, 3)).toBeUndefined();
+  expect(table.findInBuffer(Buffer.from('abd'), 0, 3)).toBeUndefined();
+  expect(table.findInBuffer(Buffer.from('aBc'), 0, 3)).toBeUndefined();
+  expect(table.findInBuffer(Buffer.from('ab\0'), 0, 3)).toBeUndefined();
   expect(table.find(bytes('abcabc'))).toBeUndefined();
   expect(table.find(bytes(''))).toBeUndefined();
 });

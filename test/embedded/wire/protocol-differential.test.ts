@@ -32,7 +32,7 @@ interface Conversation {
 function ours(input: string, restricted: boolean): Conversation {
   const writer = new ReplyWriter();
   const decoder = new RequestDecoder(HANDLERS);
-  decoder.restricted = restricted;
+  decoder.isUnauthenticated = restricted;
   decoder.feed(Buffer.from(input, 'latin1'), 0, input.length);
   let isClosed = false;
   try {

@@ -1,7 +1,7 @@
 import { constants } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { MAX_STRING_BYTES } from '../../../src/base/bytes.ts';
-import { expectedBulk, ProtocolError } from '../../../src/embedded/wire/protocol-error.ts';
+import { expectedBulkError, ProtocolError } from '../../../src/embedded/wire/protocol-error.ts';
 
 test('ProtocolError is an Error with the same message as redis-server', () => {
   const error = new ProtocolError('invalid bulk length');
@@ -14,7 +14,7 @@ test.each([
   ['\r', ' '],
   ['\n', ' '],
 ])('the unexpected byte %j in place of $ is shown as %j', (got, shown) => {
-  expect(expectedBulk(got).message).toBe(`Protocol error: expected '$', got '${shown}'`);
+  expect(expectedBulkError(got).message).toBe(`Protocol error: expected '$', got '${shown}'`);
 });
 
 test('the maximum argument size fits in a JavaScript string', () => {

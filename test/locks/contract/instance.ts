@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
 import { loadScripts, scriptOf } from '../../../src/locks/redlock/core/script.ts';
-import { readVote } from '../../../src/locks/redlock/core/vote.ts';
+import { parseVote } from '../../../src/locks/redlock/core/vote.ts';
 
 export interface InstanceFixture {
   readonly instance: Instance;
@@ -60,7 +60,7 @@ export function instanceContract(
     });
 
     it('runs the acquire and release scripts', async () => {
-      expect(readVote(parseAnswers(await acquire(), [5])?.[0])).toMatchObject({ kind: 'granted' });
+      expect(parseVote(parseAnswers(await acquire(), [5])?.[0])).toMatchObject({ kind: 'granted' });
       expect(parseAnswers(await release(), [1])).toEqual([['released', '1']]);
     });
 

@@ -5,14 +5,14 @@
  */
 import assert from 'node:assert';
 import fc from 'fast-check';
-import { buildCallArguments, headsOf } from '../../../src/locks/redlock/core/call-head.ts';
+import { buildCallArguments, createCallPrefixes } from '../../../src/locks/redlock/core/call-head.ts';
 import { keysOf } from '../../../src/locks/redlock/core/key.ts';
 import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
 import * as requests from '../../../src/locks/redlock/core/request.ts';
 import { policyOf } from '../../../src/locks/redlock/core/restart-check.ts';
 import type { Scripts } from '../../../src/locks/redlock/core/script.ts';
-import { Joiner } from '../../../src/locks/redlock/instance/joiner.ts';
-import { settingsOf } from '../../../src/locks/redlock/quorum/option.ts';
+import { RequestMerger } from '../../../src/locks/redlock/instance/joiner.ts';
+import { resolveSettings } from '../../../src/locks/redlock/quorum/option.ts';
 import { EPOCH_MS } from './machine/process.ts';
 import type { Dataset, Host, ScriptRunner } from './machine/server.ts';
 
@@ -22,8 +22,8 @@ const TOKEN = 5_000_000;
 const TTL_MS = 5_000;
 const TOKENS = /\b5\d{6}\b/g;
 const HOLDERS = ['a@x', 'b@x'] as const;
-const SETTINGS = settingsOf({});
-const HEADS = headsOf(
+const SETTINGS = resolveSettings({});
+const HEADS = createCallPrefixes(
   {
     ...SETTINGS,
     layout: { names: 'prefixed' },
@@ -43,19 +43,19 @@ const HOST: Host = {
 
 const REQUESTS: readonly ((claim: requests.Claim, other: string) => Request)[] = [
   (claim) => requests.acquireRequest(claim, TTL_MS, TOKEN),
-  (claim) => requests.shareRequest(claim, TTL_MS, TOKEN),
+  (claim) => requests.readLockRequest(claim, TTL_MS, TOKEN),
   (claim) => requests.extendRequest(claim, { ttlMs: 2 * TTL_MS, token: TOKEN, action: 'extend' }),
   (claim) => requests.releaseRequest(claim, 'waiters', TTL_MS),
   (claim) => requests.unlockRequest(claim, TTL_MS),
   (claim) => requests.joinRequest(claim, TTL_MS, TOKEN + 500),
-  (claim) => requests.raiseRequest(claim, TOKEN + 900),
+  (claim) => requests.raiseTokenRequest(claim, TOKEN + 900),
   (claim, other) =>
     requests.adoptRequest(claim, { ttlMs: TTL_MS, tombstoneMs: 1_000 }, { value: other, token: TOKEN }),
   (claim, other) => requests.gatherRequest(claim, TTL_MS, TOKEN, { ticket: 1, reservation: `r${other}` }),
   (claim) =>
-    requests.waitRequest(first(claim), TTL_MS, TOKEN, { ticket: 1, client: 'client', previous: '-' }),
-  ({ resources }) => requests.wantRequest(resources, TTL_MS),
-  ({ resources }) => requests.lookRequest(resources),
+    requests.waitRequest(first(claim), TTL_MS, TOKEN, { ticket: 1, client: 'client', previousValue: '-' }),
+  ({ resources }) => requests.writerWaitingRequest(resources, TTL_MS),
+  ({ resources }) => requests.remainingTtlRequest(resources),
   ({ resources }) => requests.peekRequest(resources[0] ?? keysOf('lock:', '')),
   ({ resources, value }) =>
     requests.queueRequest(
@@ -83,7 +83,7 @@ export function checkBatches(
   { seed, runner }: { readonly seed: number; readonly runner: ScriptRunner },
 ) {
   const send = (data: Dataset, batch: readonly Request[]) => {
-    const request = new Joiner().join(batch.map((each) => ({ request: each })));
+    const request = new RequestMerger().join(batch.map((each) => ({ request: each })));
     const { keys, args } = buildCallArguments(request, HEADS[request.script], 'lock:record');
     const result = runner.run(
       scripts[request.script],

@@ -5,8 +5,8 @@ import type { LabEvent } from '../../../src/test-tools/lab/history/event.ts';
 import type { History } from '../../../src/test-tools/lab/history/history.ts';
 import type { NewEvent } from '../../../src/test-tools/lab/history/recorder.ts';
 import { renderPage } from '../../../src/test-tools/lab/picture/page.ts';
-import { spellOutNames } from '../../../src/test-tools/lab/story/name.ts';
-import { tellStory, writeStory } from '../../../src/test-tools/lab/story/story.ts';
+import { replaceIdsWithNames } from '../../../src/test-tools/lab/story/name.ts';
+import { formatStory, tellStory } from '../../../src/test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../../src/test-tools/lab/story/text-timeline.ts';
 import type { Hold, Input, Request } from './machine/protocol.ts';
 import { type Counterexample, replay, type Scenario, type SearchOptions } from './search.ts';
@@ -65,10 +65,10 @@ export async function explain(
   const text = [
     `${scenario.name}: "${found.property}" is violated.`,
     ...run.setting.switchedOff.map((name) => `This search doesn't assume ${name}.`),
-    ...(scenario.setup.length > 0 ? [`Setup: ${spellOutNames(scenario.setup.join('; '))}`] : []),
-    ...steps.map((step, index) => `  ${index + 1}. ${spellOutNames(step)}`),
+    ...(scenario.setup.length > 0 ? [`Setup: ${replaceIdsWithNames(scenario.setup.join('; '))}`] : []),
+    ...steps.map((step, index) => `  ${index + 1}. ${replaceIdsWithNames(step)}`),
     '',
-    writeStory(tellStory(history, verdict)),
+    formatStory(tellStory(history, verdict)),
     writeTimeline(history, verdict),
   ].join('\n');
   return { text, messages: recorder.messages.join('\n'), page: renderPage(history, verdict) };

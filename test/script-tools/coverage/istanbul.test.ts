@@ -1,7 +1,7 @@
 /** A script in a string must not count as covered merely because JavaScript evaluated the string. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
-import { type IstanbulFile, withLua } from '../../../src/script-tools/coverage/istanbul.ts';
+import { type IstanbulFile, mergeLuaCoverage } from '../../../src/script-tools/coverage/istanbul.ts';
 import { coverageOfFiles } from '../../../src/script-tools/coverage/project-coverage.ts';
 import { Project } from '../../../src/script-tools/project/project.ts';
 
@@ -31,7 +31,7 @@ function lineHits(statementLines: readonly number[]): Record<number, number> {
     b: {},
   };
   const { files } = coverageOfFiles(engine.coverage, project, expect.unreachable);
-  const merged = withLua({ '/a.js': own }, files, { root: '/', scripts: project.scripts })[
+  const merged = mergeLuaCoverage({ '/a.js': own }, files, { root: '/', scripts: project.scripts })[
     '/a.js'
   ] as IstanbulFile;
   const hits: Record<number, number> = {};

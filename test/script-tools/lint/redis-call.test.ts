@@ -16,7 +16,7 @@ const UNRELATED_RULES = new Set(['undeclared-key', 'not-in-script', 'whole-colle
 function check(argv: readonly string[]): { readonly findings: readonly string[]; readonly reply: Value } {
   const findings: string[] = [];
   const reply = checkRequest(
-    { words: argv.map((word) => toCallArgument(constant(word), 0)), isOpen: false },
+    { words: argv.map((word) => toCallArgument(constant(word), 0)), mayHaveMore: false },
     0,
     {
       report: (rule, _at, message) => {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { FIRST_ARGUMENT_TYPES } from '../../../src/script-tools/lint/sandbox/argument-type.ts';
-import { RESULT_OF, resultOf } from '../../../src/script-tools/lint/value/builtin.ts';
+import { INFERRER_BY_BUILTIN, inferResult } from '../../../src/script-tools/lint/value/builtin.ts';
 import { ofType, TYPE, type Value } from '../../../src/script-tools/lint/value/value.ts';
 
 /** Sample arguments for the functions that don't take numbers. */
@@ -30,10 +30,10 @@ const SAMPLES: Readonly<Record<string, string>> = {
 it("the linter's return types for Lua library functions match what they really return", () => {
   const engine = new Engine();
   const wrong: string[] = [];
-  for (const name of new Set([...RESULT_OF.keys(), ...FIRST_ARGUMENT_TYPES.keys()])) {
+  for (const name of new Set([...INFERRER_BY_BUILTIN.keys(), ...FIRST_ARGUMENT_TYPES.keys()])) {
     const sample = SAMPLES[name] ?? (FIRST_ARGUMENT_TYPES.get(name) === 'table' ? '{}' : '5, 1');
     const type = engine.eval(`return type((${name}(${sample})))`, []) as string;
-    const value: Value = resultOf(name, { values: [ofType(TYPE.number)], isOpen: false });
+    const value: Value = inferResult(name, { values: [ofType(TYPE.number)], mayHaveMore: false });
     const bits = type === 'boolean' ? TYPE.true | TYPE.false : TYPE[type as 'string'];
     if ((value.types & bits) === 0) wrong.push(`${name} returned a ${type}`);
   }

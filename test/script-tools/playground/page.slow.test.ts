@@ -10,7 +10,7 @@ import { buildPlayground } from '../../../build/playground.ts';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../../src/script-tools/playground/example/all.ts';
-import { type LinkState, openLink } from '../../../src/script-tools/playground/page/address.ts';
+import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/address.ts';
 import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
@@ -74,7 +74,7 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
 
   async function waitForLink(expected: Partial<LinkState>): Promise<void> {
     const read = async (): Promise<LinkState | undefined> =>
-      (await openLink(new URL(page.url()).hash, [])).saved;
+      (await decodeLink(new URL(page.url()).hash, [])).state;
     await expect.poll(read, { timeout: WAIT_MS }).toMatchObject(expected);
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Input, KeyList } from '../../../src/script-tools/playground/protocol.ts';
-import { Assistant } from '../../../src/script-tools/playground/worker/assistant.ts';
+import { EditorAssistant } from '../../../src/script-tools/playground/worker/assistant.ts';
 import { ConsoleClients } from '../../../src/script-tools/playground/worker/client.ts';
 import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 
@@ -9,11 +9,7 @@ const always = async (): Promise<boolean> => true;
 
 /** Returns the keys and their changes, in the order in which the page lists them. */
 function keysOf({ keys }: KeyList): unknown {
-  return keys.map(({ name, change, parts }) => [
-    name,
-    change,
-    parts.map(({ text, change }) => [text, change]),
-  ]);
+  return keys.map(({ name, change, rows }) => [name, change, rows.map(({ text, change }) => [text, change])]);
 }
 
 describe('running a script in the playground', () => {
@@ -26,7 +22,7 @@ describe('running a script in the playground', () => {
     );
     expect(run).toMatchObject({
       reply: '1) "1"\n2) (nil)\n3) (integer) 1',
-      steps: 4,
+      stepCount: 4,
       commands: [
         { line: 1, words: 'GET a', reply: '"1"', isWrite: false },
         { line: 2, words: 'SET a "two words"', reply: 'OK', isWrite: true },
@@ -38,8 +34,8 @@ describe('running a script in the playground', () => {
     const script = "redis.call('JSON.NUMINCRBY', 'doc', '$.n', 1)";
     const data = String.raw`JSON.SET doc $ '{"n":1,"a\"b":["é"]}'`;
     const workbench = new Workbench();
-    const { steps } = await workbench.run({ ...INPUT, script, data }, always);
-    expect(keysOf(workbench.goTo(steps))).toEqual([
+    const { stepCount } = await workbench.run({ ...INPUT, script, data }, always);
+    expect(keysOf(workbench.goTo(stepCount))).toEqual([
       [
         'doc',
         'changed',
@@ -69,8 +65,8 @@ describe('running a script in the playground', () => {
       redis.call('SADD', 'set', 'member')
       return 1`;
     const data = 'RPUSH list x y\nHSET hash a 1 b 2\nSET gone 1\nSET same 1';
-    const { steps } = await workbench.run({ ...INPUT, script, data }, always);
-    expect(keysOf(workbench.goTo(steps))).toEqual([
+    const { stepCount } = await workbench.run({ ...INPUT, script, data }, always);
+    expect(keysOf(workbench.goTo(stepCount))).toEqual([
       ['gone', 'gone', [['"1"', 'gone']]],
       [
         'hash',
@@ -111,7 +107,7 @@ describe('running a script in the playground', () => {
     [
       'a failing setup command',
       { script: 'return 1', data: '# a remark\nSET a\nSET b "' },
-      { dataErrors: [/^line 2: ERR wrong number/, /^line 3: missing closing quote/] },
+      { setupErrors: [/^line 2: ERR wrong number/, /^line 3: missing closing quote/] },
     ],
     [
       'a library without a function name',
@@ -130,13 +126,13 @@ describe('running a script in the playground', () => {
       { ...INPUT, script: 'local n = 0\nfor i = 1, 2 do\n\n  n = n + i\nend\nreturn n' },
       always,
     );
-    const found = [1, 2, 3].map(() => workbench.seek(3).variables.map(({ text }) => text));
+    const found = [1, 2, 3].map(() => workbench.seekLine(3).variables.map(({ text }) => text));
     expect(found).toEqual([
       ['0', '1'],
       ['1', '2'],
       ['0', '1'],
     ]);
-    expect(workbench.seek(1)).toMatchObject({ step: 1, line: 1 });
+    expect(workbench.seekLine(1)).toMatchObject({ step: 1, line: 1 });
   });
 
   it('lets you inspect the last step after you stop the script', async () => {
@@ -145,8 +141,8 @@ describe('running a script in the playground', () => {
       { ...INPUT, script: 'local n = 0\nwhile true do n = n + 1 end' },
       async () => false,
     );
-    expect(run).toMatchObject({ stopped: /^You stopped/ });
-    expect(workbench.goTo(run.steps)).toMatchObject({ line: 2, variables: [{ name: 'n' }] });
+    expect(run).toMatchObject({ stopMessage: /^You stopped/ });
+    expect(workbench.goTo(run.stepCount)).toMatchObject({ line: 2, variables: [{ name: 'n' }] });
   });
 
   it('emulates the selected server version', async () => {
@@ -176,13 +172,13 @@ describe('playground console clients', () => {
       heard: (client, text, isWaiting) => heard.push(`${client} ${isWaiting ? 'waits' : text}`),
       changed: () => {},
     });
-    room.type(1, 'BLPOP jobs 0');
-    room.type(2, 'GET n');
-    room.run(2, input);
-    room.type(2, 'RPUSH jobs "a b"');
-    room.type(1, 'SUBSCRIBE news sport');
-    room.type(2, 'PUBLISH news hi');
-    room.type(2, 'SET "');
+    room.runLine(1, 'BLPOP jobs 0');
+    room.runLine(2, 'GET n');
+    room.runScript(2, input);
+    room.runLine(2, 'RPUSH jobs "a b"');
+    room.runLine(1, 'SUBSCRIBE news sport');
+    room.runLine(2, 'PUBLISH news hi');
+    room.runLine(2, 'SET "');
     room.close();
     expect(heard).toEqual([
       '1 waits',
@@ -201,14 +197,14 @@ describe('playground console clients', () => {
   async function type(...lines: readonly string[]): Promise<{ output: string[]; data: KeyList }> {
     const workbench = new Workbench();
     await workbench.run({ ...INPUT, script: "redis.call('INCR', 'n')", data: 'MSET n 1 old 1' }, always);
-    const seen = { output: [] as string[], data: { keys: [], hiddenKeys: 0 } as KeyList };
+    const seen = { output: [] as string[], data: { keys: [], hiddenKeyCount: 0 } as KeyList };
     const room = new ConsoleClients(workbench.forkForConsole(), {
       heard: (_client, text) => seen.output.push(text),
       changed: (data) => {
         seen.data = data;
       },
     });
-    for (const line of lines) room.type(1, line);
+    for (const line of lines) room.runLine(1, line);
     room.close();
     return seen;
   }
@@ -244,7 +240,7 @@ describe('playground console clients', () => {
 });
 
 describe("the playground's editor assistance", () => {
-  const assistant = new Assistant();
+  const assistant = new EditorAssistant();
   const namesIn = (text: string): readonly string[] =>
     assistant.complete(text, text.length).names.map(({ name }) => name);
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lineOf, originOf } from '../../../src/embedded/scripting/include/expanded-script.ts';
-import { Project, projectReader, readNamedScript } from '../../../src/script-tools/project/project.ts';
+import { createProjectReader, Project, readNamedScript } from '../../../src/script-tools/project/project.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])
@@ -15,7 +15,7 @@ return n
 
 it('rereads a project only if a file has changed', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-reader-'));
-  const read = projectReader({ root: directory, include: ['**/*.lua'], exclude: [] });
+  const read = createProjectReader({ root: directory, include: ['**/*.lua'], exclude: [] });
   expect(read().luaFiles).toEqual([]);
   writeFileSync(join(directory, 'a.lua'), 'return 1');
   const project = read();
@@ -49,8 +49,8 @@ it.each([
 
 describe('a script that the server received is mapped to the lines of its source file', () => {
   const program = (source: string, script: string): string | undefined => {
-    const [found] = new Project(new Map([['a.ts', source]]), '.').sent(script);
-    return found && [...found.lines].map((pair) => pair.join(':')).join(' ');
+    const [found] = new Project(new Map([['a.ts', source]]), '.').findSourceFiles(script);
+    return found && [...found.lineMap].map((pair) => pair.join(':')).join(' ');
   };
 
   it.each([
@@ -127,8 +127,8 @@ describe('a script that the server received is mapped to lines in several source
   );
   const found = (text: string): readonly string[] =>
     project
-      .sent(text)
-      .map(({ path, lines }) => `${path} ${[...lines].map((pair) => pair.join(':')).join(' ')}`);
+      .findSourceFiles(text)
+      .map(({ path, lineMap }) => `${path} ${[...lineMap].map((pair) => pair.join(':')).join(' ')}`);
 
   it.each([
     [

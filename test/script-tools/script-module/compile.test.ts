@@ -7,7 +7,10 @@ import { readExpandedSync } from '../../../src/embedded/scripting/include/expand
 import { ScriptCompiler } from '../../../src/script-tools/script-module/compile.ts';
 import { nameFunctions } from '../../../src/script-tools/script-module/function-names.ts';
 import { isSameModule } from '../../../src/script-tools/script-module/generated-module.ts';
-import { declarationText, moduleText } from '../../../src/script-tools/script-module/module-text.ts';
+import {
+  generateDeclarationFile,
+  generateModule,
+} from '../../../src/script-tools/script-module/module-text.ts';
 
 const compiler = new ScriptCompiler('.');
 const compile = (source: string) =>
@@ -19,7 +22,7 @@ const compile = (source: string) =>
   ]);
 const declared = (source: string): readonly string[] =>
   compile(source).flatMap(
-    (named) => declarationText(named).match(/(?<=^export declare const ).*(?=;$)/gm) ?? [],
+    (named) => generateDeclarationFile(named).match(/(?<=^export declare const ).*(?=;$)/gm) ?? [],
   );
 
 it.each([
@@ -88,7 +91,7 @@ it.each([
 });
 
 const SOURCE = "return redis.call('RPUSH', KEYS[1], '`\\\\')\n";
-const generate = (source: string): string => moduleText(compile(source), { kind: 'types' });
+const generate = (source: string): string => generateModule(compile(source), { kind: 'types' });
 
 it.each<[change: string, isSame: boolean, edit: (module: string) => string]>([
   [

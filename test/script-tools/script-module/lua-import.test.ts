@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { addLuaImports } from '../../../src/script-tools/script-module/jest-config.ts';
-import { LuaImporter, readImported } from '../../../src/script-tools/script-module/lua-import.ts';
+import { LuaImporter, readImportedScript } from '../../../src/script-tools/script-module/lua-import.ts';
 import * as runtime from '../../../src/scripts.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tidelock-import-'));
@@ -15,7 +15,11 @@ function importScript(source: string): { readonly count: runtime.ClientScript; r
   const path = join(root, 'count.lua');
   writeFileSync(path, source);
   const exported = {};
-  const code = new LuaImporter(root, { declarations: false }).load(path, readImported(path), 'commonjs');
+  const code = new LuaImporter(root, { declarations: false }).load(
+    path,
+    readImportedScript(path),
+    'commonjs',
+  );
   new Function('exports', 'require', code)(exported, () => runtime);
   return exported as ReturnType<typeof importScript>;
 }

@@ -5,12 +5,12 @@
 import { bytes } from '../../../src/base/bytes.ts';
 import { SLOT_COUNT } from '../../../src/base/cluster/hash-slot.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
-import { receive } from '../../../src/embedded/cluster/gossip/receive.ts';
+import { handleMessage } from '../../../src/embedded/cluster/gossip/receive.ts';
 import { TICK_MS, tick } from '../../../src/embedded/cluster/gossip/tick.ts';
-import { initialStates } from '../../../src/embedded/cluster/node/initial-state.ts';
+import { createInitialStates } from '../../../src/embedded/cluster/node/initial-state.ts';
 import type { ClusterState } from '../../../src/embedded/cluster/state/cluster-state.ts';
 import type { Message } from '../../../src/embedded/cluster/state/message.ts';
-import { type NodeData, Step } from '../../../src/embedded/cluster/state/step.ts';
+import { ClusterStep, type NodeData } from '../../../src/embedded/cluster/state/step.ts';
 import { nodeAddress } from '../../../src/embedded/topology/cluster-node.ts';
 
 const FIRST_PORT = 7000;
@@ -47,13 +47,13 @@ export class Simulation {
       address: nodeAddress('127.0.0.1', FIRST_PORT + index),
       master: index < masters ? undefined : index % masters,
     }));
-    const states = initialStates(planned, this.world.nowMs());
+    const states = createInitialStates(planned, this.world.nowMs());
     for (const { settings } of states) settings.nodeTimeoutMs = nodeTimeoutMs;
     this.nodes = states.map((state) => ({
       state,
       data: {
         offset: 1,
-        ageMs: 0,
+        dataAgeMs: 0,
         isKnownReachable: () => false,
         newestKeys: () => [],
         countKeys: () => 0,
@@ -93,9 +93,9 @@ export class Simulation {
   }
 
   /** Runs `work` as one step of a node's protocol logic. */
-  perform(index: number, work: (step: Step) => void): void {
+  perform(index: number, work: (step: ClusterStep) => void): void {
     const { state, data } = this.#at(index);
-    const step = new Step(state, data, this.world);
+    const step = new ClusterStep(state, data, this.world);
     work(step);
     if (step.mustAnnounce) step.broadcast({ type: 'pong', gossip: step.gossip() });
     for (const { to, message } of step.outbox) this.#send(index, to.port - FIRST_PORT, message);
@@ -147,7 +147,7 @@ export class Simulation {
     this.world.setTimer(() => {
       const isCut = this.#cuts.has(linkOf(Math.min(from, to), Math.max(from, to)));
       if (!isCut && this.#at(from).isUp && this.#at(to).isUp)
-        this.perform(to, (step) => receive(step, message));
+        this.perform(to, (step) => handleMessage(step, message));
     }, atMs - this.world.monotonicMs());
   }
 }

@@ -5,7 +5,7 @@ import { GRANT } from '../../../src/locks/node-redlock/lock.ts';
 import { sharedQuorum } from '../../../src/locks/node-redlock/plain-quorum.ts';
 import Redlock, { ExecutionError, type Lock } from '../../../src/node-redlock.ts';
 import type { PortAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
-import { retriesWithin } from '../../../src/test-tools/lab/adapter/retry-interval.ts';
+import { planRetries } from '../../../src/test-tools/lab/adapter/retry-interval.ts';
 
 const holderOf = (value: string) => value.slice(0, value.lastIndexOf('|'));
 
@@ -17,7 +17,7 @@ export const dropInAdapter: PortAdapter = {
   readLock: (key, value) =>
     key.startsWith('tidelock:') ? undefined : { resource: key, holder: holderOf(value) },
   start: ({ world, instances, terms: { ttlMs, waitMs, clockRateBound } }) => {
-    const { delayMs, tries } = retriesWithin(waitMs);
+    const { delayMs, tries } = planRetries(waitMs);
     const redlock = new Redlock(instances, {
       retryCount: tries,
       retryDelay: delayMs,
@@ -27,7 +27,7 @@ export const dropInAdapter: PortAdapter = {
     // Give the quorum the simulated clock, and grace periods in proportion to the lab's short TTLs.
     const { locks } = sharedQuorum(instances as unknown as Client[], redlock.settings, {
       options: { world, maxTtlMs: 2 * ttlMs, label: '' },
-      without: { overlapMs: 1.5 * ttlMs },
+      safeguardOverrides: { overlapMs: 1.5 * ttlMs },
     });
     const automaticExtensionThreshold = Math.min(ttlMs / 2, ttlMs - 100);
     return {

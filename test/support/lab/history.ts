@@ -1,7 +1,7 @@
 /**
  * Headers for hand-written histories: three instances, three clients, strict assumptions, and every guarantee enabled.
  */
-import type { Assumptions, Promises, RunHeader } from '../../../src/test-tools/lab/history/event.ts';
+import type { Assumptions, GuaranteeLimits, RunHeader } from '../../../src/test-tools/lab/history/event.ts';
 
 export const STRICT: Assumptions = {
   clockRateBound: 0.005,
@@ -12,7 +12,7 @@ export const STRICT: Assumptions = {
   delayUs: 1_000,
 };
 
-export const ALL_GUARANTEES: Promises = {
+export const ALL_GUARANTEES: GuaranteeLimits = {
   settleUs: 10_000,
   progressUs: 10_000,
   orphanUs: 100,

@@ -31,7 +31,7 @@ function writeStatement(s: Statement): string {
       const clauses = s.clauses.map(
         ({ condition, block }) => `if ${write(condition)} then ${writeBlock(block)}`,
       );
-      return `${clauses.join(' else')}${s.otherwise === undefined ? '' : ` else ${writeBlock(s.otherwise)}`} end`;
+      return `${clauses.join(' else')}${s.elseBlock === undefined ? '' : ` else ${writeBlock(s.elseBlock)}`} end`;
     }
     case 'return':
       return `return ${list(s.values)}`;

@@ -4,7 +4,7 @@
  * closure, which slows down hot loops.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 
 const ROOT = new URL('../../../', import.meta.url).href;
 /**
@@ -47,7 +47,12 @@ async function cachedJavaScript(text, url) {
   const unfinished = new URL(randomUUID(), CACHE_DIRECTORY);
   mkdirSync(CACHE_DIRECTORY, { recursive: true });
   writeFileSync(unfinished, head + code);
-  renameSync(unfinished, file);
+  try {
+    renameSync(unfinished, file);
+  } catch {
+    // Windows refuses to replace a file that another process is reading. The next run caches it.
+    rmSync(unfinished, { force: true });
+  }
   return code;
 }
 

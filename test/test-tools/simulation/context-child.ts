@@ -3,11 +3,11 @@
  * the stored value.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { clocksOf, Machine } from '../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../src/test-tools/lab/world/real-time-watch.ts';
 import { Timeline } from '../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../src/test-tools/lab/world/turn.ts';
 
 /** Most terminations happen inside a hook, but not all, so this runs several. */
 const TERMINATIONS = 4;
@@ -19,12 +19,12 @@ async function awaitForEver(): Promise<void> {
 for (let attempt = 0; attempt < TERMINATIONS; attempt++) {
   const chance = new SeededRandom(1);
   const timeline = new Timeline(chance);
-  const clocks = clocksOf({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
+  const clocks = createClocks({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
   const bad = new Machine(timeline, 'bad', { chance, clocks });
-  timeline.onThrown = () => bad.kill();
+  timeline.onUncaughtError = () => bad.kill();
   const stop = watchForRealTime(timeline, () => {});
-  bad.after(1, () => void awaitForEver());
-  await drive(timeline, { untilUs: 20_000, limitMs: 150 });
+  bad.scheduleAfter(1, () => void awaitForEver());
+  await runTimeline(timeline, { untilUs: 20_000, limitMs: 150 });
   stop();
 }
 

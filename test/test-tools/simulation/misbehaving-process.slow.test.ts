@@ -7,12 +7,12 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
 import { BusyLoopGuard } from '../../../src/test-tools/lab/world/busy-loop.ts';
-import { clocksOf, Machine } from '../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../src/test-tools/lab/world/real-time-watch.ts';
-import { isTimeLimit } from '../../../src/test-tools/lab/world/time-limit.ts';
+import { isTimeoutError } from '../../../src/test-tools/lab/world/time-limit.ts';
 import { Timeline } from '../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../src/test-tools/lab/world/turn.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
 import { NO_MONITOR } from '../../../src/test-tools/simulation/process-monitor.ts';
 import { FROM_SOURCE } from '../../support/source/option.ts';
@@ -30,29 +30,29 @@ let files = 0;
 async function run(body: string, limitMs = 20_000) {
   const chance = new SeededRandom(1);
   const timeline = new Timeline(chance);
-  const clocks = clocksOf({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
+  const clocks = createClocks({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
   const [bad, good] = ['bad', 'good'].map((name) => new Machine(timeline, name, { chance, clocks }));
   const found: string[] = [];
   const drawn: string[] = [];
-  timeline.onThrown = ({ name }, error, kind) => {
-    found.push(`${name} ${kind} ${isTimeLimit(error) ? 'time limit' : error}`);
+  timeline.onUncaughtError = ({ name }, error, kind) => {
+    found.push(`${name} ${kind} ${isTimeoutError(error) ? 'time limit' : error}`);
     bad?.kill();
   };
   const stop = watchForRealTime(timeline, (name, kind) => found.push(`${name} ${kind}`));
   const bound = new BusyLoopGuard(timeline);
   const monitor = {
     ...NO_MONITOR,
-    asked: () => bound.count(),
+    onClockReadOrTick: () => bound.countCall(),
     onRandomValue: (text: string) => void drawn.push(text),
   };
   const file = join(directory, `${++files}.cjs`);
   writeFileSync(file, body);
   const graph = new ModuleGraph(bad as Machine, { monitor });
-  bad?.after(1, () => void graph.require(file, here));
+  bad?.scheduleAfter(1, () => void graph.require(file, here));
   let turns = 0;
   for (let ms = 1; ms <= 10; ms++) good?.setTimer(() => void turns++, ms);
   try {
-    await drive(timeline, { untilUs: 20_000, limitMs });
+    await runTimeline(timeline, { untilUs: 20_000, limitMs });
   } finally {
     stop();
   }

@@ -79,7 +79,7 @@ describe('a virtual socket', () => {
       'opening',
       ['connect 10.0.0.1:6379'],
     ]);
-    ends[0]?.opened();
+    ends[0]?.onOpen();
     await world.settle();
     expect(networkCalls.slice(1)).toEqual(['write a', 'write bc', 'end']);
     expect([socket.remoteAddress, socket.remotePort, socket.localPort]).toEqual(['10.0.0.1', 6379, 5555]);
@@ -90,9 +90,9 @@ describe('a virtual socket', () => {
     const { asked: networkCalls, ends, net, world } = setUp();
     const socket = net.createConnection(6379, '10.0.0.1');
     const seen = listen(socket);
-    ends[0]?.opened();
-    ends[0]?.received(Buffer.from('x'));
-    ends[0]?.ended();
+    ends[0]?.onOpen();
+    ends[0]?.onData(Buffer.from('x'));
+    ends[0]?.onEnd();
     await world.settle();
     expect(seen).toEqual(['connect', 'ready', 'data x', 'end', 'finish', 'close false']);
     expect(networkCalls.slice(1)).toEqual(['end', 'close']);
@@ -109,8 +109,8 @@ describe('a virtual socket', () => {
     socket.on('error', (error) => {
       failed = { ...error };
     });
-    if (isOpen) ends[0]?.opened();
-    ends[0]?.failed(fault);
+    if (isOpen) ends[0]?.onOpen();
+    ends[0]?.onError(fault);
     await world.settle();
     expect(seen.slice(isOpen ? 2 : 0)).toEqual([`error ${message}`, 'close true']);
     expect(failed).toMatchObject({
@@ -125,8 +125,8 @@ describe('a virtual socket', () => {
     const socket = net.connect({ host: '10.0.0.1', port: 6379 });
     const seen = listen(socket);
     socket.destroy();
-    ends[0]?.opened();
-    ends[0]?.received(Buffer.from('x'));
+    ends[0]?.onOpen();
+    ends[0]?.onData(Buffer.from('x'));
     await world.settle();
     expect(seen).toEqual(['close false']);
     expect(networkCalls).toEqual(['connect 10.0.0.1:6379', 'close']);
@@ -136,10 +136,10 @@ describe('a virtual socket', () => {
     const { ends, net, world } = setUp();
     const socket = net.connect({ host: '10.0.0.1', port: 6379 });
     const seen = listen(socket);
-    ends[0]?.opened();
+    ends[0]?.onOpen();
     socket.setTimeout(100);
     world.advance(90);
-    ends[0]?.received(Buffer.from('x'));
+    ends[0]?.onData(Buffer.from('x'));
     world.advance(90);
     await world.settle();
     expect(seen).toEqual(['connect', 'ready', 'data x']);

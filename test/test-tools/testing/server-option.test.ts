@@ -10,7 +10,7 @@ import { embedNodeRedis } from '../../../src/test-tools/intercept/redis/node-red
 import { hookSockets } from '../../../src/test-tools/intercept/socket-hook.ts';
 import type { ServersOptions } from '../../../src/test-tools/testing/server-option.ts';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
-import { serveTests } from '../../../src/test-tools/testing/setup.ts';
+import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 
 hookSockets();
 
@@ -76,7 +76,7 @@ describe('the `addresses` option', () => {
   it('never refuses the server at REDIS_URL, even if it is empty, and that URL includes the password', async () => {
     const { servers, createClient } = setUp({ addresses: [], password: 'p@ss' });
     const environment: Record<string, string> = {};
-    await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
+    await setUpTestServer(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
     const client = await createClient({ url: environment.REDIS_URL as string }).connect();
     expect(await client.ping()).toBe('PONG');
     client.destroy();

@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { expect, it, vi } from 'vitest';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
-import { engineOfTests, serveTests } from '../../../src/test-tools/testing/setup.ts';
+import { getTestEngine, setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { handlesLeftBy } from '../../support/open-handles.ts';
 
 interface Runner {
@@ -18,7 +18,7 @@ async function start(): Promise<{ servers: Servers; runner: Runner; environment:
     beforeEach: (hook: () => void) => void runner.before.push(hook),
     afterEach: (hook: () => void) => void runner.after.push(hook),
   };
-  await serveTests(servers, hooks, environment);
+  await setUpTestServer(servers, hooks, environment);
   return { servers, runner, environment };
 }
 
@@ -26,10 +26,10 @@ it('serves the same data through REDIS_URL and through servers.at() for that add
   const { servers, environment } = await start();
   const redis = new Redis(environment.REDIS_URL as string);
   await redis.set('key', 'value');
-  expect(engineOfTests(servers).call('GET', 'key')).toBe('value');
-  expect(servers.at(environment.REDIS_URL)).toBe(engineOfTests(servers));
+  expect(getTestEngine(servers).call('GET', 'key')).toBe('value');
+  expect(servers.at(environment.REDIS_URL)).toBe(getTestEngine(servers));
   redis.disconnect();
-  await engineOfTests(servers).close();
+  await getTestEngine(servers).close();
 });
 
 it('emulates the server version set in TIDELOCK_COMPAT', () => {
@@ -51,7 +51,7 @@ it('rejects scripts that the hosted Redis service named in TIDELOCK_LIKE would r
 
 it("the test setup rolls back each test's writes, and keeps the data that was written before the test", async () => {
   const { servers, runner } = await start();
-  const engine = engineOfTests(servers);
+  const engine = getTestEngine(servers);
   engine.call('SET', 'seed', 1);
   for (const hook of runner.before) hook();
   engine.call('INCR', 'seed');
@@ -78,7 +78,7 @@ it("an embedded server's clock follows the test's fake timers, so advancing them
 it('the test setup closes its port and timers when the tests finish', async () => {
   const left = await handlesLeftBy(async () => {
     const { servers, environment } = await start();
-    const engine = engineOfTests(servers);
+    const engine = getTestEngine(servers);
     engine.call('SET', 'session', 'alice', 'PX', 1);
     await servers.release();
     const late = new Redis(environment.REDIS_URL as string, { retryStrategy: () => null });
@@ -96,5 +96,5 @@ it("the test setup keeps its port open while a test's client is still connected"
   await servers.release();
   expect(await redis.set('key', 'value')).toBe('OK');
   redis.disconnect();
-  await engineOfTests(servers).close();
+  await getTestEngine(servers).close();
 });

@@ -4,7 +4,7 @@ import { Redis as RealRedis } from 'ioredis';
 import { afterEach, expect, it } from 'vitest';
 import { Cluster, Redis, servers } from '../../../src/ioredis.ts';
 import { createClient } from '../../../src/redis.ts';
-import { serveTests } from '../../../src/test-tools/testing/setup.ts';
+import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 
 const HOST = 'stopped-server';
 const REFUSED = { code: 'ECONNREFUSED', message: `connect ECONNREFUSED ${HOST}:6379` };
@@ -91,7 +91,7 @@ it('servers.reset() restarts a stopped server', async () => {
 
 it('servers.stop() also works for the server behind REDIS_URL', async () => {
   const environment: Record<string, string> = {};
-  await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
+  await setUpTestServer(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
   const url = environment.REDIS_URL as string;
   const redis = disconnectAfterTest(new RealRedis(url, FAST_RETRY));
   await redis.set('key', 'value');

@@ -6,7 +6,7 @@ import { Redis } from '@upstash/redis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { usesUpstash } from '../../../src/embedded/upstash/environment.ts';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
-import { engineOfTests, serveTests } from '../../../src/test-tools/testing/setup.ts';
+import { getTestEngine, setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { registerUpstash } from '../../../src/test-tools/testing/upstash.ts';
 import { until } from '../../support/until.ts';
 
@@ -51,9 +51,9 @@ it("registerUpstash routes each Upstash Redis host to its own engine, and doesn'
 });
 
 it('the test setup redirects real Upstash URLs to the embedded server, and serves its REST API on a local port', async () => {
-  onTestFinished(() => engineOfTests(servers).close());
+  onTestFinished(() => getTestEngine(servers).close());
   const environment: Record<string, string> = { UPSTASH_REDIS_REST_URL: 'https://real.upstash.io' };
-  await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
+  await setUpTestServer(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
   const { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } = environment;
   expect(await connect(url, token).incr('n')).toBe(1);
   expect(await connect('https://real.upstash.io').incr('n')).toBe(2);

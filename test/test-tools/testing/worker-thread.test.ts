@@ -3,30 +3,32 @@ import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
-import { shareWithThreads, ThreadGate } from '../../../src/test-tools/testing/worker-thread.ts';
+import { ParentThreadLink, shareWithThreads } from '../../../src/test-tools/testing/worker-thread.ts';
 
 const KEY = 'tidelock.servers';
 const servers = new Servers();
-let gate: ThreadGate;
+let gate: ParentThreadLink;
 
 beforeAll(() => {
   shareWithThreads(servers);
   process.emit('worker', undefined as never); // as when a thread starts
-  gate = new ThreadGate((getEnvironmentData(KEY) as unknown as { readonly path: string }).path);
+  gate = new ParentThreadLink((getEnvironmentData(KEY) as unknown as { readonly path: string }).path);
 });
 afterAll(() => setEnvironmentData(KEY));
 
 it("connects each kind of client in a worker thread to the main thread's servers", async () => {
-  const redis = new Redis(gate.connector('pathTo', 'cache'));
+  const redis = new Redis(gate.createConnectorOptions('pathTo', 'cache'));
   await redis.set('greeting', 'hello');
   expect(servers.at('cache').call('GET', 'greeting')).toBe('hello');
 
-  const client = await createClient({ socket: { path: gate.path('pathTo', 'cache'), tls: false } }).connect();
+  const client = await createClient({
+    socket: { path: gate.openProxySocket('pathTo', 'cache'), tls: false },
+  }).connect();
   expect(await client.get('greeting')).toBe('hello');
-  expect(gate.path('pathTo', 'cache')).toBe(gate.path('pathTo', 'cache'));
+  expect(gate.openProxySocket('pathTo', 'cache')).toBe(gate.openProxySocket('pathTo', 'cache'));
 
   const nodes = [{ host: 'node', port: 7000 }];
-  const redisOptions = gate.connector('pathToCluster', nodes);
+  const redisOptions = gate.createConnectorOptions('pathToCluster', nodes);
   const cluster = new Cluster(nodes, { dnsLookup: (name, done) => done(null, name), redisOptions });
   await cluster.set('a', 'in the cluster');
   expect(servers.at(nodes[0]).call('GET', 'a')).toBe('in the cluster');
@@ -36,7 +38,7 @@ it("connects each kind of client in a worker thread to the main thread's servers
 });
 
 it("a worker thread's client is disconnected when the server stops, and reconnects when it restarts", async () => {
-  const redis = new Redis({ ...gate.connector('pathTo', 'down'), retryStrategy: () => 5 });
+  const redis = new Redis({ ...gate.createConnectorOptions('pathTo', 'down'), retryStrategy: () => 5 });
   redis.on('error', () => {});
   await redis.set('greeting', 'hello');
   const isOver = new Promise((resolve) => redis.once('close', resolve));

@@ -8,11 +8,11 @@ import { type LuaFunction, LuaVm, returnsOneValue } from '../../../src/vm/index.
 function makeVm(): LuaVm {
   const vm = new LuaVm();
   const plain: LuaFunction = returnsOneValue((first) => first);
-  plain.knowing = (text) =>
+  plain.specialize = (text) =>
     text === 'stranger' ? undefined : returnsOneValue((first) => `known ${String(first)}`);
   vm.registerGlobals({ name: plain });
   vm.globals.readonly = true;
-  vm.fixGlobals();
+  vm.freezeGlobals();
   return vm;
 }
 

@@ -6,7 +6,7 @@ import type { Proto } from '../../../src/vm/code/proto.ts';
 import { compileFunctions } from '../../../src/vm/dump/statement-reader.ts';
 import { applyPatch, fengariPath } from '../../../src/vm/fengari/link.ts';
 import { parse } from '../../../src/vm/fengari/parser.ts';
-import { PATCHES } from '../../../src/vm/fengari/patches.ts';
+import { PATCHES_BY_FILE } from '../../../src/vm/fengari/patches.ts';
 import { readThirdPartyPackages } from '../../support/script/third-party/package-scripts.ts';
 
 const readJson = (path: string | URL) => JSON.parse(readFileSync(path, 'utf8'));
@@ -34,13 +34,12 @@ it('pins the installed version of fengari exactly', () => {
   expect(devDependencies.fengari).toBe(readJson(fengariPath('../package.json')).version);
 });
 
-it.each(Object.entries(PATCHES).flatMap(([file, patches]) => patches.map((patch) => ({ file, ...patch }))))(
-  "the patch to fengari's $file still applies: $why",
-  ({ file, ...patch }) => {
-    const source = readFileSync(fengariPath(file), 'utf8');
-    expect(applyPatch(source, patch)).not.toBe(source);
-  },
-);
+it.each(
+  Object.entries(PATCHES_BY_FILE).flatMap(([file, patches]) => patches.map((patch) => ({ file, ...patch }))),
+)("the patch to fengari's $file still applies: $why", ({ file, ...patch }) => {
+  const source = readFileSync(fengariPath(file), 'utf8');
+  expect(applyPatch(source, patch)).not.toBe(source);
+});
 
 it.each([
   ['is missing', { find: 'c' }],

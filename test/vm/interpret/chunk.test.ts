@@ -16,7 +16,9 @@ function run(program: Program, compileAfter: number | undefined): Run {
   vm.fuel = 2 ** 30;
   try {
     const body =
-      compileAfter === undefined ? vm.compile(program.source, name) : vm.read(program.source, name).body;
+      compileAfter === undefined
+        ? vm.compile(program.source, name)
+        : vm.compileLazily(program.source, name).body;
     vm.call(body);
   } catch (error) {
     if (!(error instanceof LuaError)) throw error;

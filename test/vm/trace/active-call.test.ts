@@ -61,7 +61,7 @@ f(1, 2, 'x', 'y')`;
       ['a', 15],
     ]);
     expect(inspectAt(source, 7, ({ upvalues }) => named(upvalues))).toEqual([['outer', 'o']]);
-    expect(inspectAt(source, 9, ({ extra }) => extra)).toEqual(['x', 'y']);
+    expect(inspectAt(source, 9, ({ varargs }) => varargs)).toEqual(['x', 'y']);
   });
 
   it('can be modified by a hook, even if a closure has captured them', () => {

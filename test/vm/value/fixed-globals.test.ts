@@ -23,7 +23,7 @@ function evaluate(vm: LuaVm, expression: string): unknown {
 
 const open = makeReadonlyVm();
 const fixed = makeReadonlyVm();
-fixed.fixGlobals();
+fixed.freezeGlobals();
 
 /** Numbers and non-numbers, as Lua source. */
 const ARGUMENTS = ['0', '(-0)', '1', '-1.5', '2.5', '(0/0)', '(1/0)', '(-1/0)', '"3.5"', '"x"', 'nil'];
@@ -66,7 +66,7 @@ describe('read-only globals that are inlined at compile time', () => {
     const { vm } = makeVm();
     const set = vm.globalSetter('KEYS');
     vm.globals.readonly = true;
-    vm.fixGlobals();
+    vm.freezeGlobals();
     const body = vm.compile('return KEYS, _G.KEYS, rawget(_G, "KEYS")', '=test');
     for (const table of [new LuaTable(), new LuaTable()]) {
       set(table);
@@ -87,7 +87,7 @@ function* builtinsOf(table: LuaTable, prefix = ''): Iterable<readonly [string, L
 }
 
 const singleValueBuiltins = [...builtinsOf(makeVm().vm.globals)].filter(
-  ([, builtin]) => builtin.gives !== undefined,
+  ([, builtin]) => builtin.resultType !== undefined,
 );
 
 describe('builtins that are marked as returning one value', () => {
@@ -113,7 +113,7 @@ describe('builtins that are marked as returning one value', () => {
             return;
           }
           assert.equal(Array.isArray(result), false);
-          if (builtin.gives === 'number') assert.equal(typeof result, 'number');
+          if (builtin.resultType === 'number') assert.equal(typeof result, 'number');
         }),
       );
     },

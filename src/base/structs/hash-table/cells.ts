@@ -47,7 +47,7 @@ export function insertEntry(cells: Int32Array, slot: number, hash: number): void
 }
 
 /** Changes the slot number of an existing entry that has this hash. */
-export function rename(cells: Int32Array, slot: number, hash: number, newSlot: number): void {
+export function renumberEntry(cells: Int32Array, slot: number, hash: number, newSlot: number): void {
   cells[positionOf(cells, slot, hash)] = (hash & ~(cells.length - 1)) | (newSlot + 1);
 }
 

@@ -18,10 +18,10 @@ let seedOfProcess: HashSeed | undefined;
  * from a World, because it has no observable effect.
  */
 export function processSeed(): HashSeed {
-  return (seedOfProcess ??= drawSeed());
+  return (seedOfProcess ??= generateSeed());
 }
 
-function drawSeed(): HashSeed {
+function generateSeed(): HashSeed {
   const words = crypto.randomBytes(8); // The global Web Crypto API is avoided here because it takes 4 ms to load.
   return { k0: words.readInt32LE(0), k1: words.readInt32LE(4) };
 }

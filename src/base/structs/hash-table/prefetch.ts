@@ -5,13 +5,13 @@
  */
 import type { ByteString } from '../../bytes.ts';
 
-const NONE: readonly never[] = [];
+const NO_KEYS: readonly never[] = [];
 const FIRST_CAPACITY = 16;
 
 export class PrefetchedSlots {
-  #keys: readonly ByteString[] = NONE;
-  #at = 0;
-  #read = 0;
+  #keys: readonly ByteString[] = NO_KEYS;
+  #currentIndex = 0;
+  #prefetchSink = 0;
   /** The hash of each key. */
   hashes = new Int32Array(FIRST_CAPACITY);
   /** The slot of each key, or -1 if it is unknown. */
@@ -24,17 +24,17 @@ export class PrefetchedSlots {
       this.slots = new Int32Array(keys.length);
     }
     this.#keys = keys;
-    this.#at = 0;
+    this.#currentIndex = 0;
   }
 
   /** Advances to the next key in the batch. */
   next(): void {
-    this.#at++;
+    this.#currentIndex++;
   }
 
   /** Returns this key's index in `hashes` and `slots` if it is the current key, otherwise -1. */
   placeOf(key: ByteString): number {
-    const at = this.#at;
+    const at = this.#currentIndex;
     return at < this.#keys.length && this.#keys[at] === key ? at : -1;
   }
 
@@ -60,12 +60,12 @@ export class PrefetchedSlots {
 
   /** Consumes the result of prefetching reads, so that V8 doesn't optimise them away. */
   note(read: number): void {
-    this.#read = (this.#read ^ read) | 0;
+    this.#prefetchSink = (this.#prefetchSink ^ read) | 0;
   }
 
   /** Call this after the key in slot `to` was removed, and the last key was moved there from slot `from`. */
   moved(from: number, to: number): void {
-    for (let at = this.#at; at < this.#keys.length; at++) {
+    for (let at = this.#currentIndex; at < this.#keys.length; at++) {
       const slot = this.slots[at];
       if (slot === to) this.slots[at] = -1;
       else if (slot === from) this.slots[at] = to;
@@ -74,6 +74,6 @@ export class PrefetchedSlots {
 
   /** Discards the batch. */
   end(): void {
-    this.#keys = NONE;
+    this.#keys = NO_KEYS;
   }
 }

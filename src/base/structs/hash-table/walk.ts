@@ -5,7 +5,7 @@
  */
 
 /** An incremental iteration over a collection, which visits a few elements per step. */
-export interface GradualWalk {
+export interface IncrementalWalk {
   /** Visits elements until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean;
 }
@@ -13,7 +13,7 @@ export interface GradualWalk {
 /**
  * An incremental walk over a table. The table's owner must report changes by calling `before`, `removed` and `added`.
  */
-export class SlotWalk implements GradualWalk {
+export class SlotWalk implements IncrementalWalk {
   readonly #owner: { readonly size: number };
   readonly #visit: (slot: number) => void;
   /** For each slot below `#next`, 1 if it should be skipped. */

@@ -12,7 +12,7 @@ export const MAX_NODE_SIZE = 64;
 export const MIN_NODE_SIZE = 16;
 
 /** An empty array that V8 will store as raw doubles, even if all numbers in it are integers. */
-export function noScores(): number[] {
+export function emptyDoubleArray(): number[] {
   const scores = [0.5];
   scores.length = 0;
   return scores;
@@ -21,7 +21,7 @@ export function noScores(): number[] {
 /** A leaf or an inner node. The node doesn't record which; the tree infers that from its height. */
 export class RankedNode {
   /** In a leaf, the entries' scores. In an inner node, the score part of each child's separator key. */
-  scores: number[] = noScores();
+  scores: number[] = emptyDoubleArray();
   /** In a leaf, the entries' members. In an inner node, the member part of each child's separator key. */
   members: ByteString[] = [];
   /** The number of entries under each child. */
@@ -169,9 +169,9 @@ export function rebalance(node: RankedNode, at: number, height: number): void {
   if (size === 0) {
     if (height === 1) unlink(child);
     dropChildren(node, at, at + 1);
-  } else if (sizeAt(node, at - 1) + size <= MAX_NODE_SIZE) join(node, at - 1, height);
+  } else if (sizeAt(node, at - 1) + size <= MAX_NODE_SIZE) mergeChildren(node, at - 1, height);
   else if (at + 1 < node.children.length && sizeAt(node, at + 1) + size <= MAX_NODE_SIZE)
-    join(node, at, height);
+    mergeChildren(node, at, height);
 }
 
 function sizeAt(node: RankedNode, at: number): number {
@@ -183,7 +183,7 @@ function sizeAt(node: RankedNode, at: number): number {
  * The right node's first key becomes significant after the merge, so it is first replaced with the parent's key for
  * that node.
  */
-function join(node: RankedNode, at: number, height: number): void {
+function mergeChildren(node: RankedNode, at: number, height: number): void {
   const left = node.children[at] as RankedNode;
   const right = node.children[at + 1] as RankedNode;
   if (height > 1) {

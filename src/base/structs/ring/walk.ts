@@ -4,7 +4,7 @@
  * hasn't visited yet.
  */
 
-import type { GradualWalk } from '../hash-table/walk.ts';
+import type { IncrementalWalk } from '../hash-table/walk.ts';
 
 /** The Ring methods that the walk uses. */
 interface Source<T> {
@@ -12,20 +12,20 @@ interface Source<T> {
   slice(start: number, stop: number): T[];
 }
 
-export class RingWalk<T> implements GradualWalk {
+export class RingWalk<T> implements IncrementalWalk {
   readonly #source: Source<T>;
   readonly #visit: (value: T) => void;
   /** Positions in the ring that are still to be visited: from `#next` up to, not including, `#end`. */
   #next = 0;
   #end: number;
   /** Unvisited values that were removed from the back of the ring, last one first. */
-  readonly #taken: T[] = [];
+  readonly #removedFromBack: T[] = [];
   /** The original values of overwritten elements, keyed by their position when the walk began. */
-  readonly #replaced = new Map<number, T>();
+  readonly #overwrittenByPosition = new Map<number, T>();
   /** How far positions have shifted since the walk began, because of pushes and pops at the front. */
   #shift = 0;
   /** A copy of the unvisited values, made by `beforeMove`. */
-  #copy: T[] | undefined;
+  #unvisitedCopy: T[] | undefined;
 
   constructor(source: Source<T>, length: number, visit: (value: T) => void) {
     this.#source = source;
@@ -35,21 +35,21 @@ export class RingWalk<T> implements GradualWalk {
 
   /** Visits values until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean {
-    if (this.#copy !== undefined) return this.#stepCopy(this.#copy, isFull);
+    if (this.#unvisitedCopy !== undefined) return this.#stepCopy(this.#unvisitedCopy, isFull);
     while (this.#next < this.#end) {
       if (isFull()) return true;
       this.#visit(this.#valueAt(this.#next));
       this.#next++;
     }
-    while (this.#taken.length > 0) {
+    while (this.#removedFromBack.length > 0) {
       if (isFull()) return true;
-      this.#visit(this.#taken.pop() as T);
+      this.#visit(this.#removedFromBack.pop() as T);
     }
     return false;
   }
 
   /** Call this after adding a value at the front. */
-  pushedFront(): void {
+  afterPushFront(): void {
     this.#shift++;
     this.#next++;
     this.#end++;
@@ -66,24 +66,24 @@ export class RingWalk<T> implements GradualWalk {
   /** Call this before removing the values from position `from` to the end. */
   beforeRemoveBack(from: number): void {
     for (; this.#end > Math.max(from, this.#next); this.#end--)
-      this.#taken.push(this.#valueAt(this.#end - 1));
+      this.#removedFromBack.push(this.#valueAt(this.#end - 1));
   }
 
   /** Call this before overwriting a value. */
   beforeSet(at: number): void {
-    if (at < this.#next || at >= this.#end || this.#replaced.has(at - this.#shift)) return;
-    this.#replaced.set(at - this.#shift, this.#source.get(at) as T);
+    if (at < this.#next || at >= this.#end || this.#overwrittenByPosition.has(at - this.#shift)) return;
+    this.#overwrittenByPosition.set(at - this.#shift, this.#source.get(at) as T);
   }
 
   /** Call this before moving values in the middle. Afterwards, the walk no longer reads from the ring. */
   beforeMove(): void {
     const rest = this.#source.slice(this.#next, this.#end);
-    for (const [position, value] of this.#replaced) {
+    for (const [position, value] of this.#overwrittenByPosition) {
       const at = position + this.#shift - this.#next;
       if (at >= 0 && at < rest.length) rest[at] = value;
     }
-    while (this.#taken.length > 0) rest.push(this.#taken.pop() as T);
-    this.#copy = rest;
+    while (this.#removedFromBack.length > 0) rest.push(this.#removedFromBack.pop() as T);
+    this.#unvisitedCopy = rest;
     this.#next = 0;
   }
 
@@ -96,7 +96,8 @@ export class RingWalk<T> implements GradualWalk {
   }
 
   #valueAt(at: number): T {
-    const replaced = this.#replaced.size === 0 ? undefined : this.#replaced.get(at - this.#shift);
+    const replaced =
+      this.#overwrittenByPosition.size === 0 ? undefined : this.#overwrittenByPosition.get(at - this.#shift);
     return replaced ?? (this.#source.get(at) as T);
   }
 }

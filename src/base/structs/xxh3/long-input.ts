@@ -19,14 +19,14 @@ import {
 /** A stripe is the unit of input for one accumulation step. */
 const STRIPE_BYTES = 64;
 /** Stripes per block. The accumulators are scrambled after each block. */
-const STRIPES = 16;
-const BLOCK_BYTES = STRIPE_BYTES * STRIPES;
+const STRIPES_PER_BLOCK = 16;
+const BLOCK_BYTES = STRIPE_BYTES * STRIPES_PER_BLOCK;
 /** Byte offsets into the secret: for scrambling, for the last stripe, and for merging the accumulators. */
-const SCRAMBLE_AT = 128;
-const LAST_AT = 121;
-const JOIN_AT = 11;
-const JOIN_HIGH_AT = 117;
-const HALF = 2 ** 32;
+const SECRET_SCRAMBLE_OFFSET = 128;
+const SECRET_LAST_STRIPE_OFFSET = 121;
+const SECRET_MERGE_OFFSET = 11;
+const SECRET_MERGE_HIGH_OFFSET = 117;
+const TWO_POW_32 = 2 ** 32;
 const SCRAMBLE_PRIME = Number(PRIME32_1);
 
 const INITIAL_ACCUMULATORS = [
@@ -41,20 +41,20 @@ interface Accumulators {
 }
 
 export function hashLong(content: Uint8Array): bigint {
-  return mergeAccumulators(accumulated(content), JOIN_AT, BigInt(content.length) * PRIME64_1);
+  return mergeAccumulators(accumulateAll(content), SECRET_MERGE_OFFSET, BigInt(content.length) * PRIME64_1);
 }
 
 /** Returns the low and high 64 bits of the 128-bit variant. */
 export function hashLong128(content: Uint8Array): readonly [low: bigint, high: bigint] {
-  const sums = accumulated(content);
+  const sums = accumulateAll(content);
   const length = BigInt(content.length);
   return [
-    mergeAccumulators(sums, JOIN_AT, length * PRIME64_1),
-    mergeAccumulators(sums, JOIN_HIGH_AT, ~(length * PRIME64_2)),
+    mergeAccumulators(sums, SECRET_MERGE_OFFSET, length * PRIME64_1),
+    mergeAccumulators(sums, SECRET_MERGE_HIGH_OFFSET, ~(length * PRIME64_2)),
   ];
 }
 
-function accumulated(content: Uint8Array): Accumulators {
+function accumulateAll(content: Uint8Array): Accumulators {
   const { length } = content;
   const view = new DataView(content.buffer, content.byteOffset, length);
   const sums: Accumulators = {
@@ -63,12 +63,13 @@ function accumulated(content: Uint8Array): Accumulators {
   };
   let at = 0;
   for (; at + BLOCK_BYTES < length; at += BLOCK_BYTES) {
-    for (let i = 0; i < STRIPES; i++) accumulate(sums, view, { at: at + i * STRIPE_BYTES, secretAt: i * 8 });
+    for (let i = 0; i < STRIPES_PER_BLOCK; i++)
+      accumulate(sums, view, { at: at + i * STRIPE_BYTES, secretAt: i * 8 });
     scramble(sums);
   }
   for (let secretAt = 0; at + STRIPE_BYTES < length; at += STRIPE_BYTES, secretAt += 8)
     accumulate(sums, view, { at, secretAt });
-  accumulate(sums, view, { at: length - STRIPE_BYTES, secretAt: LAST_AT });
+  accumulate(sums, view, { at: length - STRIPE_BYTES, secretAt: SECRET_LAST_STRIPE_OFFSET });
   return sums;
 }
 
@@ -94,7 +95,7 @@ function accumulate(
 function add(low: Uint32Array, high: Uint32Array, i: number, addLow: number, addHigh: number): void {
   const sum = (low[i] as number) + addLow;
   low[i] = sum;
-  high[i] = (high[i] as number) + addHigh + (sum >= HALF ? 1 : 0);
+  high[i] = (high[i] as number) + addHigh + (sum >= TWO_POW_32 ? 1 : 0);
 }
 
 /** Returns the high 32 bits of a 32 x 32-bit product. No intermediate value exceeds 2^53. */
@@ -110,8 +111,12 @@ function upperProduct(a: number, b: number): number {
 function scramble({ low, high }: Accumulators): void {
   for (let i = 0; i < 8; i++) {
     const mixedLow =
-      ((low[i] as number) ^ ((high[i] as number) >>> 15) ^ SECRET.getUint32(SCRAMBLE_AT + i * 8, true)) >>> 0;
-    const mixedHigh = ((high[i] as number) ^ SECRET.getUint32(SCRAMBLE_AT + i * 8 + 4, true)) >>> 0;
+      ((low[i] as number) ^
+        ((high[i] as number) >>> 15) ^
+        SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8, true)) >>>
+      0;
+    const mixedHigh =
+      ((high[i] as number) ^ SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8 + 4, true)) >>> 0;
     low[i] = Math.imul(mixedLow, SCRAMBLE_PRIME);
     high[i] = upperProduct(mixedLow, SCRAMBLE_PRIME) + (Math.imul(mixedHigh, SCRAMBLE_PRIME) >>> 0);
   }

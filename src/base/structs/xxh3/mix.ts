@@ -44,12 +44,12 @@ export function avalanche(hash: bigint): bigint {
 }
 
 /** Reads a little-endian 64-bit word. */
-export const word = (view: DataView, at: number): bigint => view.getBigUint64(at, true);
+export const readUint64 = (view: DataView, at: number): bigint => view.getBigUint64(at, true);
 
-export const rotated = (value: bigint, bits: bigint): bigint =>
+export const rotateLeft = (value: bigint, bits: bigint): bigint =>
   uint64((value << bits) | (value >> (64n - bits)));
 
-export function bytesReversed(value: bigint): bigint {
+export function swapBytes(value: bigint): bigint {
   const bytes = new DataView(new ArrayBuffer(8));
   bytes.setBigUint64(0, value, true);
   return bytes.getBigUint64(0);

@@ -5,16 +5,16 @@
 import { hashLong128 } from './long-input.ts';
 import {
   avalanche,
-  bytesReversed,
   foldedProduct,
   PRIME_MX2,
   PRIME32_2,
   PRIME64_1,
   PRIME64_2,
   PRIME64_4,
+  readUint64,
   SECRET,
+  swapBytes,
   uint64,
-  word,
 } from './mix.ts';
 
 export type Hash128 = readonly [low: bigint, high: bigint];
@@ -31,7 +31,8 @@ export function xxh128(content: Uint8Array): Hash128 {
 function hash4To8(view: DataView): Hash128 {
   const { byteLength: length } = view;
   const input = BigInt(view.getUint32(0, true)) | (BigInt(view.getUint32(length - 4, true)) << 32n);
-  const product = (input ^ word(SECRET, 16) ^ word(SECRET, 24)) * (PRIME64_1 + BigInt(length << 2));
+  const product =
+    (input ^ readUint64(SECRET, 16) ^ readUint64(SECRET, 24)) * (PRIME64_1 + BigInt(length << 2));
   const high = uint64((product >> 64n) + (product << 1n));
   let low = uint64(product) ^ (high >> 3n);
   low = uint64((low ^ (low >> 35n)) * PRIME_MX2);
@@ -40,11 +41,11 @@ function hash4To8(view: DataView): Hash128 {
 
 function hash9To16(view: DataView): Hash128 {
   const { byteLength: length } = view;
-  const last = word(view, length - 8);
-  const product = (word(SECRET, 32) ^ word(SECRET, 40) ^ word(view, 0) ^ last) * PRIME64_1;
-  const keyed = word(SECRET, 48) ^ word(SECRET, 56) ^ last;
+  const last = readUint64(view, length - 8);
+  const product = (readUint64(SECRET, 32) ^ readUint64(SECRET, 40) ^ readUint64(view, 0) ^ last) * PRIME64_1;
+  const keyed = readUint64(SECRET, 48) ^ readUint64(SECRET, 56) ^ last;
   const high = uint64((product >> 64n) + keyed + (keyed & 0xffff_ffffn) * (PRIME32_2 - 1n));
-  const low = uint64(product + (BigInt(length - 1) << 54n)) ^ bytesReversed(high);
+  const low = uint64(product + (BigInt(length - 1) << 54n)) ^ swapBytes(high);
   const mixed = low * PRIME64_2;
   return [avalanche(mixed), avalanche((mixed >> 64n) + high * PRIME64_2)];
 }
@@ -54,10 +55,15 @@ function hashMedium(view: DataView): Hash128 {
   let low = BigInt(length) * PRIME64_1;
   let high = 0n;
   const mixed = (at: number, secretAt: number): bigint =>
-    foldedProduct(word(view, at) ^ word(SECRET, secretAt), word(view, at + 8) ^ word(SECRET, secretAt + 8));
+    foldedProduct(
+      readUint64(view, at) ^ readUint64(SECRET, secretAt),
+      readUint64(view, at + 8) ^ readUint64(SECRET, secretAt + 8),
+    );
   const consume = (first: number, second: number, secretAt: number): void => {
-    low = uint64((low + mixed(first, secretAt)) ^ (word(view, second) + word(view, second + 8)));
-    high = uint64((high + mixed(second, secretAt + 16)) ^ (word(view, first) + word(view, first + 8)));
+    low = uint64((low + mixed(first, secretAt)) ^ (readUint64(view, second) + readUint64(view, second + 8)));
+    high = uint64(
+      (high + mixed(second, secretAt + 16)) ^ (readUint64(view, first) + readUint64(view, first + 8)),
+    );
   };
   if (length <= 128)
     for (let i = (length - 1) >> 5; i >= 0; i--) consume(i * 16, length - (i + 1) * 16, i * 32);

@@ -6,31 +6,31 @@
 import { hashLong } from './long-input.ts';
 import {
   avalanche,
-  bytesReversed,
   foldedProduct,
   PRIME_MX2,
   PRIME64_1,
   PRIME64_2,
   PRIME64_3,
-  rotated,
+  readUint64,
+  rotateLeft,
   SECRET,
+  swapBytes,
   uint64,
-  word,
 } from './mix.ts';
 
 /**
- * Inputs up to PAIRED_BYTES are hashed in 16-byte chunks from both ends. Inputs up to MEDIUM_BYTES are hashed from
+ * Inputs up to MAX_PAIRED_INPUT_BYTES are hashed in 16-byte chunks from both ends. Inputs up to MAX_MEDIUM_INPUT_BYTES are hashed from
  * front to back.
  */
-const PAIRED_BYTES = 128;
-const MEDIUM_BYTES = 240;
-const STEP = 16;
+const MAX_PAIRED_INPUT_BYTES = 128;
+const MAX_MEDIUM_INPUT_BYTES = 240;
+const CHUNK_BYTES = 16;
 
 export function xxh3(content: Uint8Array): bigint {
   const { length } = content;
-  if (length > MEDIUM_BYTES) return hashLong(content);
+  if (length > MAX_MEDIUM_INPUT_BYTES) return hashLong(content);
   const view = new DataView(content.buffer, content.byteOffset, length);
-  if (length > STEP) return hashMedium(view);
+  if (length > CHUNK_BYTES) return hashMedium(view);
   if (length > 8) return hash9To16(view);
   if (length > 3) return hash4To8(view);
   return hash0To3(view);
@@ -38,7 +38,7 @@ export function xxh3(content: Uint8Array): bigint {
 
 function hash0To3(view: DataView): bigint {
   const { byteLength: length } = view;
-  if (length === 0) return xxh64Avalanche(word(SECRET, 56) ^ word(SECRET, 64));
+  if (length === 0) return xxh64Avalanche(readUint64(SECRET, 56) ^ readUint64(SECRET, 64));
   const last = view.getUint8(length - 1);
   const combined = last | (length << 8) | (view.getUint8(0) << 16) | (view.getUint8(length >> 1) << 24);
   const secret = SECRET.getUint32(0, true) ^ SECRET.getUint32(4, true);
@@ -49,8 +49,8 @@ function hash4To8(view: DataView): bigint {
   const { byteLength: length } = view;
   const first = BigInt(view.getUint32(0, true));
   const last = BigInt(view.getUint32(length - 4, true));
-  let value = word(SECRET, 8) ^ word(SECRET, 16) ^ (last | (first << 32n));
-  value ^= rotated(value, 49n) ^ rotated(value, 24n);
+  let value = readUint64(SECRET, 8) ^ readUint64(SECRET, 16) ^ (last | (first << 32n));
+  value ^= rotateLeft(value, 49n) ^ rotateLeft(value, 24n);
   value = uint64(value * PRIME_MX2);
   value ^= (value >> 35n) + BigInt(length);
   value = uint64(value * PRIME_MX2);
@@ -59,26 +59,29 @@ function hash4To8(view: DataView): bigint {
 
 function hash9To16(view: DataView): bigint {
   const { byteLength: length } = view;
-  const low = word(SECRET, 24) ^ word(SECRET, 32) ^ word(view, 0);
-  const high = word(SECRET, 40) ^ word(SECRET, 48) ^ word(view, length - 8);
-  return avalanche(BigInt(length) + bytesReversed(low) + high + foldedProduct(low, high));
+  const low = readUint64(SECRET, 24) ^ readUint64(SECRET, 32) ^ readUint64(view, 0);
+  const high = readUint64(SECRET, 40) ^ readUint64(SECRET, 48) ^ readUint64(view, length - 8);
+  return avalanche(BigInt(length) + swapBytes(low) + high + foldedProduct(low, high));
 }
 
 function hashMedium(view: DataView): bigint {
   const { byteLength: length } = view;
   const mixed = (at: number, secretAt: number): bigint =>
-    foldedProduct(word(view, at) ^ word(SECRET, secretAt), word(view, at + 8) ^ word(SECRET, secretAt + 8));
+    foldedProduct(
+      readUint64(view, at) ^ readUint64(SECRET, secretAt),
+      readUint64(view, at + 8) ^ readUint64(SECRET, secretAt + 8),
+    );
   let sum = BigInt(length) * PRIME64_1;
-  if (length <= PAIRED_BYTES) {
+  if (length <= MAX_PAIRED_INPUT_BYTES) {
     for (let i = (length - 1) >> 5; i >= 0; i--)
-      sum += mixed(i * STEP, i * 32) + mixed(length - (i + 1) * STEP, i * 32 + STEP);
+      sum += mixed(i * CHUNK_BYTES, i * 32) + mixed(length - (i + 1) * CHUNK_BYTES, i * 32 + CHUNK_BYTES);
     return avalanche(sum);
   }
   const steps = length >> 4;
-  for (let i = 0; i < 8; i++) sum += mixed(i * STEP, i * STEP);
+  for (let i = 0; i < 8; i++) sum += mixed(i * CHUNK_BYTES, i * CHUNK_BYTES);
   sum = avalanche(sum);
-  for (let i = 8; i < steps; i++) sum += mixed(i * STEP, (i - 8) * STEP + 3);
-  return avalanche(sum + mixed(length - STEP, 119));
+  for (let i = 8; i < steps; i++) sum += mixed(i * CHUNK_BYTES, (i - 8) * CHUNK_BYTES + 3);
+  return avalanche(sum + mixed(length - CHUNK_BYTES, 119));
 }
 
 function xxh64Avalanche(hash: bigint): bigint {

@@ -1,11 +1,11 @@
 /** Holds back the debugged command's output while the prompt is shown, so that the two don't mix. */
 export class BufferedOutput {
-  readonly #waiting: (() => void)[] = [];
+  readonly #pendingWrites: (() => void)[] = [];
   #isPaused = false;
 
   readonly write = (stream: 'stdout' | 'stderr', chunk: Buffer): void => {
     const show = (): void => void process[stream].write(chunk);
-    if (this.#isPaused) this.#waiting.push(show);
+    if (this.#isPaused) this.#pendingWrites.push(show);
     else show();
   };
 
@@ -15,6 +15,6 @@ export class BufferedOutput {
 
   resume(): void {
     this.#isPaused = false;
-    for (const show of this.#waiting.splice(0)) show();
+    for (const show of this.#pendingWrites.splice(0)) show();
   }
 }

@@ -16,36 +16,40 @@ import { join } from 'node:path';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
 import type { CallOutcome, ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
 import { DEBUG_DIRECTORY_ENV } from '../../../embedded/engine/script/watched-scripts.ts';
-import { callFiles, PID_FILE, passFile } from '../../../embedded/scripting/debugger/call-directory.ts';
-import { steadyClockModule } from './pausable-clock.ts';
+import {
+  callFilePaths,
+  PID_FILE,
+  skipMarkerPath,
+} from '../../../embedded/scripting/debugger/call-directory.ts';
+import { generatePausableClockModule } from './pausable-clock.ts';
 
 /** How often to poll the directory. */
 const POLL_MS = 20;
 
 export interface WaitingCall extends ForwardedCall {
   /** The path of an RDB file with the engine's data at the time of the call. */
-  readonly data: string;
+  readonly snapshotPath: string;
 }
 
 export class CallQueue {
   readonly #directory = mkdtempSync(join(tmpdir(), 'tidelock-debug-'));
   /** The waiting calls by path, in the order in which they were found. */
-  readonly #waiting = new Map<string, WaitingCall>();
+  readonly #waitingCallsByPath = new Map<string, WaitingCall>();
   #isOpen = true;
 
   constructor() {
     writeFileSync(join(this.#directory, PID_FILE), `${process.pid}`);
-    writeFileSync(this.#clockFile, steadyClockModule(this.#heldFile));
+    writeFileSync(this.#clockFile, generatePausableClockModule(this.#freezeFile));
   }
 
-  get #heldFile(): string {
+  get #freezeFile(): string {
     return join(this.#directory, 'held');
   }
 
   /** Freezes or resumes all processes of the debugged program. */
-  hold(isHeld: boolean): void {
-    if (isHeld) retryWhileBusy(() => writeFileSync(this.#heldFile, `${process.pid}`));
-    else retryWhileBusy(() => rmSync(this.#heldFile, { force: true }));
+  setFrozen(isHeld: boolean): void {
+    if (isHeld) retryWhileBusy(() => writeFileSync(this.#freezeFile, `${process.pid}`));
+    else retryWhileBusy(() => rmSync(this.#freezeFile, { force: true }));
   }
 
   get #clockFile(): string {
@@ -63,7 +67,7 @@ export class CallQueue {
   async next(): Promise<WaitingCall | undefined> {
     while (this.#isOpen) {
       this.#scanForCalls();
-      const [first] = this.#waiting.values();
+      const [first] = this.#waitingCallsByPath.values();
       if (first !== undefined) return first;
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
@@ -73,38 +77,41 @@ export class CallQueue {
   #scanForCalls(): void {
     for (const name of readdirSync(this.#directory)) {
       const path = join(this.#directory, name.replace(/\.call$/, ''));
-      if (!name.endsWith('.call') || this.#waiting.has(path)) continue;
-      const { words, data } = callFiles(path);
-      this.#waiting.set(path, { ...(JSON.parse(readFileSync(words, 'utf8')) as ForwardedCall), data });
+      if (!name.endsWith('.call') || this.#waitingCallsByPath.has(path)) continue;
+      const { words, data } = callFilePaths(path);
+      this.#waitingCallsByPath.set(path, {
+        ...(JSON.parse(readFileSync(words, 'utf8')) as ForwardedCall),
+        snapshotPath: data,
+      });
     }
   }
 
   /** Unblocks the process that made a call. Without an outcome, that process runs the script itself. */
   answer(call: WaitingCall, outcome?: CallOutcome): void {
-    const path = call.data.replace(/\.rdb$/, '');
+    const path = call.snapshotPath.replace(/\.rdb$/, '');
     if (!this.#isOpen) return;
-    const files = callFiles(path);
+    const files = callFilePaths(path);
     writeFileSync(`${path}.new`, JSON.stringify(outcome ?? null));
     retryWhileBusy(() => renameSync(`${path}.new`, files.outcome));
     for (const file of [files.words, files.data]) retryWhileBusy(() => rmSync(file));
-    this.#waiting.delete(path);
+    this.#waitingCallsByPath.delete(path);
   }
 
   /**
    * Resolves when the calling process has read the outcome, or has exited. The outcome file must not be removed before
    * then.
    */
-  async taken(call: WaitingCall, isRunning: () => boolean): Promise<void> {
-    const { outcome } = callFiles(call.data.replace(/\.rdb$/, ''));
+  async waitUntilOutcomeRead(call: WaitingCall, isRunning: () => boolean): Promise<void> {
+    const { outcome } = callFilePaths(call.snapshotPath.replace(/\.rdb$/, ''));
     while (existsSync(outcome) && isRunning()) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 
-  /** Tells the debugged program to run this script without the debugger from now on, until `wantAll` is called. */
+  /** Tells the debugged program to run this script without the debugger from now on, until `clearSkippedScripts` is called. */
   pass({ name }: ForwardedCall): void {
-    writeFileSync(passFile(this.#directory, name), '');
+    writeFileSync(skipMarkerPath(this.#directory, name), '');
   }
 
-  wantAll(): void {
+  clearSkippedScripts(): void {
     if (!this.#isOpen) return;
     for (const name of readdirSync(this.#directory))
       if (name.endsWith('.pass')) rmSync(join(this.#directory, name));
@@ -116,7 +123,7 @@ export class CallQueue {
    */
   close(): void {
     this.#isOpen = false;
-    for (const file of [join(this.#directory, PID_FILE), this.#heldFile])
+    for (const file of [join(this.#directory, PID_FILE), this.#freezeFile])
       retryWhileBusy(() => rmSync(file, { force: true }));
   }
 
@@ -124,7 +131,7 @@ export class CallQueue {
    * Deletes the temporary directory. Call this only after the debugged program has exited: each of its new processes
    * preloads steady-clock.cjs from there, and a script call may still be writing to it.
    */
-  remove(): void {
+  removeDirectory(): void {
     retryWhileBusy(() => rmSync(this.#directory, { recursive: true, force: true }));
   }
 }

@@ -8,13 +8,13 @@ import { BREAKPOINT, type StopReason } from '../../../embedded/scripting/debugge
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type Breakpoint,
+  type BreakpointResolution,
   type Breakpoints,
   locateBreakpoint,
-  type Opened,
-  type Placed,
+  type ScriptWithSource,
 } from '../target/breakpoints.ts';
 import { moveForward } from '../target/move-forward.ts';
-import type { Ending } from '../terminal/prompt-loop.ts';
+import type { SessionEndReason } from '../terminal/prompt-loop.ts';
 import type { CallQueue, WaitingCall } from './call-queue.ts';
 import { type CallSource, CallSources } from './call-source.ts';
 import { StopRule } from './stop-rule.ts';
@@ -28,7 +28,7 @@ export interface DebuggerFrontEnd {
    */
   changed?: () => void;
   /** Called at the start of each script call that might pause. */
-  open(call: WaitingCall, source: CallSource): CallListener;
+  beginCall(call: WaitingCall, source: CallSource): CallListener;
 }
 
 export interface CallListener {
@@ -38,12 +38,12 @@ export interface CallListener {
    * Called when the script pauses, and resolves when the debugged program may continue. `reason` is undefined if the
    * script paused at its first line.
    */
-  stopped(script: ScriptDebugger, reason: StopReason | undefined): Promise<Ending>;
+  stopped(script: ScriptDebugger, reason: StopReason | undefined): Promise<SessionEndReason>;
 }
 
 interface CallSessionsOptions {
   readonly queue: CallQueue;
-  readonly user: DebuggerFrontEnd;
+  readonly frontEnd: DebuggerFrontEnd;
   /** The project directory. */
   readonly root: string;
   readonly script: string | undefined;
@@ -55,25 +55,25 @@ export class CallSessions {
   readonly #rule: StopRule;
   readonly #sources: CallSources;
   /** The labels of the scripts that ran without being debugged. */
-  readonly passed = new Set<string>();
-  hasOpened = false;
+  readonly skippedScripts = new Set<string>();
+  hasDebuggedCall = false;
   /** The locations (`file:line`) of the breakpoints that matched a script. */
   readonly #matchedBreakpoints = new Set<string>();
 
-  constructor({ queue, user, root, script }: CallSessionsOptions) {
+  constructor({ queue, frontEnd, root, script }: CallSessionsOptions) {
     this.#queue = queue;
-    this.#frontEnd = user;
-    user.changed = () => queue.wantAll();
-    this.#rule = new StopRule(user.breakpoints, script);
+    this.#frontEnd = frontEnd;
+    frontEnd.changed = () => queue.clearSkippedScripts();
+    this.#rule = new StopRule(frontEnd.breakpoints, script);
     this.#sources = new CallSources(root, script);
   }
 
   /** Handles script calls until the debugged program exits, or the user quits or detaches. */
-  async run(): Promise<Ending> {
+  async run(): Promise<SessionEndReason> {
     for (let call = await this.#queue.next(); call !== undefined; call = await this.#queue.next()) {
       const ending = await this.#handle(call);
       if (ending !== 'go on') {
-        await this.#queue.taken(call, () => isRunning(call.process));
+        await this.#queue.waitUntilOutcomeRead(call, () => isRunning(call.process));
         this.#queue.close();
         return ending;
       }
@@ -82,29 +82,31 @@ export class CallSessions {
   }
 
   /** The locations of the breakpoints that matched none of the scripts that were called. */
-  get unmet(): readonly string[] {
+  get unmatchedBreakpoints(): readonly string[] {
     return this.#frontEnd.breakpoints.all
       .map(formatLocation)
       .filter((place) => !this.#matchedBreakpoints.has(place));
   }
 
-  async #handle(call: WaitingCall): Promise<Ending> {
+  async #handle(call: WaitingCall): Promise<SessionEndReason> {
     const source = this.#sources.sourceOf(call);
     const decision = this.#rule.decide(call, source);
     if (decision === 'pass') {
-      this.passed.add(source.label);
+      this.skippedScripts.add(source.label);
       this.#queue.pass(call);
       this.#queue.answer(call);
       return 'go on';
     }
-    this.hasOpened = true;
-    const listener = this.#frontEnd.open(call, source);
-    const { script, close } = await openForwardedCall(call, call.data, (text) => listener.print(text));
+    this.hasDebuggedCall = true;
+    const listener = this.#frontEnd.beginCall(call, source);
+    const { script, close } = await openForwardedCall(call, call.snapshotPath, (text) =>
+      listener.print(text),
+    );
     try {
-      const opened = { script, whole: source };
-      const mistake = this.#wrongCondition(this.#frontEnd.breakpoints.applyTo(opened));
+      const opened = { script, expanded: source };
+      const mistake = this.#findInvalidCondition(this.#frontEnd.breakpoints.applyTo(opened));
       for (const key of this.#rule.watchedKeys) script.navigator.watches.addKey(key);
-      const reason = mistake ?? (decision === 'run' ? await toFirstStop(script) : undefined);
+      const reason = mistake ?? (decision === 'run' ? await runToFirstStop(script) : undefined);
       const ending = script.reply === undefined ? await this.#stop(listener, script, reason) : 'go on';
       this.#recordMatchedBreakpoints(opened);
       // If the user quit or detached before the script finished, send no outcome, so that the calling process runs the
@@ -120,7 +122,7 @@ export class CallSessions {
    * Returns a reason to pause immediately if a breakpoint's condition is invalid in this script. The condition couldn't
    * be checked when it was typed, and would otherwise silently never match.
    */
-  #wrongCondition(all: readonly Placed[]): StopReason | undefined {
+  #findInvalidCondition(all: readonly BreakpointResolution[]): StopReason | undefined {
     for (const [i, placed] of all.entries())
       if ('mistake' in placed && placed.cause === 'condition')
         return {
@@ -132,7 +134,7 @@ export class CallSessions {
     return undefined;
   }
 
-  #recordMatchedBreakpoints(opened: Opened): void {
+  #recordMatchedBreakpoints(opened: ScriptWithSource): void {
     for (const each of this.#frontEnd.breakpoints.all)
       if ('line' in locateBreakpoint({ ...each, condition: undefined }, opened))
         this.#matchedBreakpoints.add(formatLocation(each));
@@ -142,12 +144,12 @@ export class CallSessions {
     listener: CallListener,
     script: ScriptDebugger,
     reason: StopReason | undefined,
-  ): Promise<Ending> {
-    this.#queue.hold(true);
+  ): Promise<SessionEndReason> {
+    this.#queue.setFrozen(true);
     const ending = await listener.stopped(script, reason);
     this.#rule.watchedKeys = script.navigator.watches.keys;
-    this.#queue.wantAll();
-    this.#queue.hold(false);
+    this.#queue.clearSkippedScripts();
+    this.#queue.setFrozen(false);
     return ending;
   }
 }
@@ -164,6 +166,6 @@ export function isRunning(id: number): boolean {
 }
 
 /** Runs the script until it hits a breakpoint or changes something that is watched. */
-async function toFirstStop(script: ScriptDebugger): Promise<StopReason | undefined> {
+async function runToFirstStop(script: ScriptDebugger): Promise<StopReason | undefined> {
   return script.navigator.isAtBreakpoint ? BREAKPOINT : moveForward(script, 'on', () => false);
 }

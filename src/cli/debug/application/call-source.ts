@@ -11,7 +11,7 @@ import { type MatchedFile, type Project, readProject } from '../../../script-too
 import { createPackageScriptMatcher } from './package-script.ts';
 
 /** Skips build output and type declarations. Test files are searched, because their scripts can be debugged too. */
-const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
+const EXCLUDED_GLOBS = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
 
 export interface CallSource extends ExpandedScript {
   /**
@@ -26,14 +26,14 @@ export interface CallSource extends ExpandedScript {
    */
   readonly names: readonly string[];
   /** Whether the script is in none of the project's files, as is the case for scripts from packages. */
-  readonly isForeign: boolean;
+  readonly isOutsideProject: boolean;
 }
 
 export class CallSources {
   #project: Project | undefined;
   readonly #root: string;
-  readonly #wanted: string | undefined;
-  #matchesWantedScript: ((text: string) => boolean) | undefined;
+  readonly #scriptFilter: string | undefined;
+  #matchesScriptFilter: ((text: string) => boolean) | undefined;
 
   /**
    * @param root the project directory
@@ -41,44 +41,46 @@ export class CallSources {
    */
   constructor(root: string, wanted?: string) {
     this.#root = root;
-    this.#wanted = wanted;
+    this.#scriptFilter = wanted;
   }
 
   sourceOf({ source, name, kind }: ForwardedCall): CallSource {
     this.#project ??= readProject({
       root: this.#root,
       include: ['**/*.lua', JAVASCRIPT_FILES],
-      exclude: EXCLUDE,
+      exclude: EXCLUDED_GLOBS,
     });
     const text = toText(source);
-    const sent = this.#project.sent(text);
+    const sent = this.#project.findSourceFiles(text);
     const files = sent.map((file) => ({ ...file, path: join(this.#root, file.path) }));
     const count = source.split('\n').length;
     const unknown = kind === 'script' ? `script-${name.slice(0, 8)}` : `library-of-${name}`;
-    const scripts = this.#project.scriptsOf(text);
-    const isForeign = files.length === 0;
-    const origins = isForeign ? linesOf(unknown, count) : fillLineOrigins(files, count);
+    const scripts = this.#project.findMatchingScripts(text);
+    const isOutsideProject = files.length === 0;
+    const origins = isOutsideProject ? createLineOrigins(unknown, count) : fillLineOrigins(files, count);
     // Included files come before a Lua file's own code, so the last line belongs to the main file.
     const own = scripts[0] === undefined ? origins.at(-1)?.file : join(this.#root, scripts[0].file);
     return {
       text: source,
       origins,
-      label: isForeign ? `${unknown} (${firstWords(source)})` : `${own}`,
-      included: new Set(files.map(({ path }) => path)),
-      missing: [],
-      names: isForeign ? [unknown, ...this.#namesInPackages(text)] : scripts.flatMap(({ names }) => names),
-      isForeign,
+      label: isOutsideProject ? `${unknown} (${previewScript(source)})` : `${own}`,
+      includedFiles: new Set(files.map(({ path }) => path)),
+      includeErrors: [],
+      names: isOutsideProject
+        ? [unknown, ...this.#namesInPackages(text)]
+        : scripts.flatMap(({ names }) => names),
+      isOutsideProject,
     };
   }
 
   #namesInPackages(text: string): readonly string[] {
-    if (this.#wanted === undefined) return [];
-    this.#matchesWantedScript ??= createPackageScriptMatcher(this.#wanted, this.#root);
-    return this.#matchesWantedScript(text) ? [this.#wanted] : [];
+    if (this.#scriptFilter === undefined) return [];
+    this.#matchesScriptFilter ??= createPackageScriptMatcher(this.#scriptFilter, this.#root);
+    return this.#matchesScriptFilter(text) ? [this.#scriptFilter] : [];
   }
 }
 
-function linesOf(file: string, count: number): readonly Origin[] {
+function createLineOrigins(file: string, count: number): readonly Origin[] {
   return Array.from({ length: count }, (_, i) => ({ file, line: i + 1 }));
 }
 
@@ -89,8 +91,8 @@ function linesOf(file: string, count: number): readonly Origin[] {
  */
 function fillLineOrigins(files: readonly MatchedFile[], count: number): readonly Origin[] {
   const places = new Map<number, Origin>();
-  for (const { path: file, lines } of files)
-    for (const [own, line] of lines) if (!places.has(own)) places.set(own, { file, line });
+  for (const { path: file, lineMap } of files)
+    for (const [own, line] of lineMap) if (!places.has(own)) places.set(own, { file, line });
   let near = Math.min(...places.keys());
   return Array.from({ length: count }, (_, i) => {
     if (places.has(i + 1)) near = i + 1;
@@ -103,6 +105,6 @@ function fillLineOrigins(files: readonly MatchedFile[], count: number): readonly
  * Returns the start of the first comment or line of code, because a SHA1 alone doesn't tell the user which script this
  * is.
  */
-function firstWords(text: string): string {
+function previewScript(text: string): string {
   return /[A-Za-z][ -~]{0,49}/.exec(text.replace(/^#!.*/, ''))?.[0].trim() ?? '';
 }

@@ -2,7 +2,7 @@
  * `tidelock debug npm test`: runs a command, and debugs its script calls one at a time. The command is paused during
  * each session, and then resumes with the reply and the writes from that session.
  */
-import { type CommandOptions, NOTHING_RAN, runCommand } from '../../terminal/run-command.ts';
+import { type CommandOptions, NOTHING_RAN_MESSAGE, runCommand } from '../../terminal/run-command.ts';
 import { LineReader } from '../terminal/line-reader.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
@@ -17,16 +17,16 @@ export interface ProgramOptions {
 export async function debugProgram(command: readonly string[], { script }: ProgramOptions): Promise<void> {
   const output = new BufferedOutput();
   const lines = new LineReader(process.stdin, process.stdout);
-  lines.rest();
+  lines.releaseTerminal();
   const isColoured = process.stdout.isTTY === true && !process.env.NO_COLOR;
   try {
-    const { code, remark } = await runDebugged(command, new TerminalFrontEnd(lines, output), {
+    const { code, explanation } = await runDebugged(command, new TerminalFrontEnd(lines, output), {
       script,
       environment: isColoured ? { FORCE_COLOR: '1' } : {},
       onOutput: output.write,
     });
     process.exitCode = code;
-    if (remark !== undefined) console.error(remark);
+    if (explanation !== undefined) console.error(explanation);
   } finally {
     lines.close();
   }
@@ -36,10 +36,10 @@ interface RunOptions extends ProgramOptions, CommandOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-interface ProgramEnd {
+interface ProgramExit {
   readonly code: number;
   /** A message that explains why no script paused, or why some breakpoints were never hit. */
-  readonly remark: string | undefined;
+  readonly explanation: string | undefined;
 }
 
 /**
@@ -48,12 +48,12 @@ interface ProgramEnd {
  */
 export async function runDebugged(
   command: readonly string[],
-  user: DebuggerFrontEnd,
+  frontEnd: DebuggerFrontEnd,
   { script, environment, signal, cwd = '.', ...options }: RunOptions,
-): Promise<ProgramEnd> {
+): Promise<ProgramExit> {
   const queue = new CallQueue();
   const ending = new AbortController();
-  const sessions = new CallSessions({ queue, user, script, root: cwd });
+  const sessions = new CallSessions({ queue, frontEnd, script, root: cwd });
   const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
   const all = { ...queue.environment, ...environment };
   const ended = runCommand(command, all, { ...options, cwd, signal: signals });
@@ -63,25 +63,28 @@ export async function runDebugged(
     const how = await sessions.run();
     if (how === 'quit') ending.abort();
     const code = await closed;
-    if (!sessions.hasOpened) return { code, remark: explainNoStop(sessions, script) };
-    return { code, remark: how === 'go on' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
+    if (!sessions.hasDebuggedCall) return { code, explanation: explainNoStop(sessions, script) };
+    return { code, explanation: how === 'go on' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
   } finally {
     queue.close();
-    void over.then(() => queue.remove());
+    void over.then(() => queue.removeDirectory());
   }
 }
 
-function explainUnmatchedBreakpoints({ unmet }: CallSessions, script?: string): string | undefined {
+function explainUnmatchedBreakpoints(
+  { unmatchedBreakpoints }: CallSessions,
+  script?: string,
+): string | undefined {
   const none = script === undefined ? 'No script' : `No script matching ${script}`;
-  return unmet.length === 0
+  return unmatchedBreakpoints.length === 0
     ? undefined
-    : `${none} that ran has code at ${unmet.join(', ')}, so the debugger never stopped there.`;
+    : `${none} that ran has code at ${unmatchedBreakpoints.join(', ')}, so the debugger never stopped there.`;
 }
 
 function explainNoStop(sessions: CallSessions, script: string | undefined): string {
-  const { passed } = sessions;
-  if (passed.size === 0) return NOTHING_RAN;
-  const called = `These scripts ran: ${[...passed].join(', ')}`;
+  const { skippedScripts } = sessions;
+  if (skippedScripts.size === 0) return NOTHING_RAN_MESSAGE;
+  const called = `These scripts ran: ${[...skippedScripts].join(', ')}`;
   const unmet = script === undefined ? explainUnmatchedBreakpoints(sessions) : undefined;
   if (unmet !== undefined) return `${unmet} ${called}`;
   return script === undefined

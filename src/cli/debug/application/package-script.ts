@@ -6,7 +6,11 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { type Lines, linesOf, locateFile } from '../../../embedded/scripting/include/source-text.ts';
+import {
+  type IndexedLines,
+  indexLines,
+  locateFile,
+} from '../../../embedded/scripting/include/source-text.ts';
 
 /**
  * Returns a predicate that tests whether a script contains the text of `NAME.lua` or `NAME-9.lua` from any installed
@@ -23,4 +27,4 @@ export function createPackageScriptMatcher(name: string, root: string): (text: s
 }
 
 /** Splits a text into its non-blank lines, because packages may strip blank lines before sending a script. */
-const nonBlankLines = (text: string): Lines => linesOf(text.replace(/^\s*\n/gm, ''));
+const nonBlankLines = (text: string): IndexedLines => indexLines(text.replace(/^\s*\n/gm, ''));

@@ -3,7 +3,7 @@
  * and keys don't expire. The clock is installed before any other code runs in each process, thread and VM context.
  */
 
-import type { SteadyClock } from '../../../base/event-loop.ts';
+import type { PausableClock } from '../../../base/event-loop.ts';
 
 /**
  * Node's internal view of a timer. It fires once its delay has passed since `_idleStart`, on the event loop's clock.
@@ -13,13 +13,13 @@ interface StartedTimer {
   readonly _destroyed: boolean;
 }
 
-type Start = (...args: readonly unknown[]) => StartedTimer;
+type StartTimer = (...args: readonly unknown[]) => StartedTimer;
 
 /**
  * This function's source is written to a file, so it must not refer to anything outside itself. `load` is `require`.
  */
-function installSteadyClock(load: (module: string) => unknown): void {
-  const timers = load('node:timers') as Record<string, Start>;
+function installPausableClock(load: (module: string) => unknown): void {
+  const timers = load('node:timers') as Record<string, StartTimer>;
   const { performance } = load('node:perf_hooks') as { performance: { now: () => number } };
   const { syncBuiltinESMExports } = load('node:module') as { syncBuiltinESMExports: () => void };
   let skippedMs = 0;
@@ -28,8 +28,8 @@ function installSteadyClock(load: (module: string) => unknown): void {
   let room = 1000;
   const active = (): WeakRef<StartedTimer>[] => started.filter((each) => each.deref()?._destroyed === false);
   for (const name of ['setTimeout', 'setInterval']) {
-    const original = timers[name] as Start;
-    const start: Start = (...args) => {
+    const original = timers[name] as StartTimer;
+    const start: StartTimer = (...args) => {
       const timer = original(...args);
       if (started.push(new WeakRef(timer)) > room) room = 2 * (started = active()).length + 1000;
       return timer;
@@ -63,7 +63,7 @@ function installSteadyClock(load: (module: string) => unknown): void {
       if (timer !== undefined) timer._idleStart += Math.round(ms);
     }
   };
-  Object.assign(timers.setTimeout as Start, { steadyClock: { dateNow, enter, skip } });
+  Object.assign(timers.setTimeout as StartTimer, { steadyClock: { dateNow, enter, skip } });
   syncBuiltinESMExports();
 }
 
@@ -71,9 +71,9 @@ function installSteadyClock(load: (module: string) => unknown): void {
  * Blocks the thread while the file `held` exists and the debugger process named in it is alive. This keeps a test from
  * continuing while a server in another process is paused in the debugger.
  */
-function restWhileHeld(load: (module: string) => unknown, held: string): void {
+function blockWhileFrozen(load: (module: string) => unknown, held: string): void {
   const { existsSync, readFileSync } = load('node:fs') as typeof import('node:fs');
-  const { steadyClock } = (load('node:timers') as { setTimeout: { steadyClock: SteadyClock } }).setTimeout;
+  const { steadyClock } = (load('node:timers') as { setTimeout: { steadyClock: PausableClock } }).setTimeout;
   const isHeld = (): boolean => {
     try {
       return process.kill(Number(readFileSync(held, 'utf8')), 0);
@@ -92,7 +92,7 @@ function restWhileHeld(load: (module: string) => unknown, held: string): void {
   setInterval(look, restMs).unref();
 }
 
-/** Returns the source of a preload module that runs `installSteadyClock` and `restWhileHeld`. */
-export function steadyClockModule(held: string): string {
-  return `(${installSteadyClock})(require);\n(${restWhileHeld})(require, ${JSON.stringify(held)});\n`;
+/** Returns the source of a preload module that runs `installPausableClock` and `blockWhileFrozen`. */
+export function generatePausableClockModule(held: string): string {
+  return `(${installPausableClock})(require);\n(${blockWhileFrozen})(require, ${JSON.stringify(held)});\n`;
 }

@@ -6,14 +6,14 @@ import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
 import type { Breakpoints } from '../target/breakpoints.ts';
-import { fileNamed } from '../target/code-line.ts';
+import { findSourceFile } from '../target/code-line.ts';
 import type { CallSource } from './call-source.ts';
 
 /**
  * `stop`: pause before the first line. `run`: run in the debugger, because it might pause later. `pass`: don't debug
  * this call.
  */
-export type Decision = 'stop' | 'run' | 'pass';
+export type StopDecision = 'stop' | 'run' | 'pass';
 
 /** A script can pause itself by calling redis.breakpoint(). */
 const BREAKPOINT_CALL = /\bredis\.breakpoint\b/;
@@ -26,26 +26,26 @@ export class StopRule {
    * The value of `--script`: a file, a function name, or text in the script. If undefined, all scripts in the project's
    * files are debugged.
    */
-  readonly #wanted: string | undefined;
+  readonly #scriptFilter: string | undefined;
 
   constructor(breakpoints: Breakpoints, wanted: string | undefined) {
     this.#breakpoints = breakpoints;
-    this.#wanted = wanted;
+    this.#scriptFilter = wanted;
   }
 
-  decide(call: ForwardedCall, source: CallSource): Decision {
-    if (!this.#isWanted(call, source)) return 'pass';
+  decide(call: ForwardedCall, source: CallSource): StopDecision {
+    if (!this.#matchesScriptFilter(call, source)) return 'pass';
     const places = this.#breakpoints.all;
     if (places.length === 0 && this.watchedKeys.length === 0) return 'stop';
-    const isReachable = places.some(({ file }) => fileNamed(source, file) !== undefined);
+    const isReachable = places.some(({ file }) => findSourceFile(source, file) !== undefined);
     return isReachable || this.watchedKeys.length > 0 || BREAKPOINT_CALL.test(source.text) ? 'run' : 'pass';
   }
 
-  #isWanted({ name, kind }: ForwardedCall, source: CallSource): boolean {
-    const wanted = this.#wanted;
-    if (wanted === undefined) return !source.isForeign;
+  #matchesScriptFilter({ name, kind }: ForwardedCall, source: CallSource): boolean {
+    const wanted = this.#scriptFilter;
+    if (wanted === undefined) return !source.isOutsideProject;
     if (kind === 'function' && name === wanted) return true;
-    const isNamed = [...source.included].some(
+    const isNamed = [...source.includedFiles].some(
       (file) =>
         file === wanted || file.endsWith(`/${wanted}`) || basename(file).replace(/\..*/, '') === wanted,
     );

@@ -4,14 +4,14 @@
  */
 import { Breakpoints } from '../target/breakpoints.ts';
 import type { LineReader } from '../terminal/line-reader.ts';
-import { type Ending, PromptSession } from '../terminal/prompt-loop.ts';
+import { PromptSession, type SessionEndReason } from '../terminal/prompt-loop.ts';
 import { View } from '../terminal/view.ts';
 import type { BufferedOutput } from './buffered-output.ts';
 import type { WaitingCall } from './call-queue.ts';
 import { type CallListener, type DebuggerFrontEnd, isRunning } from './call-sessions.ts';
 import type { CallSource } from './call-source.ts';
 
-const ADVICE = 'Type "continue" to resume your program.';
+const CONTINUE_HINT = 'Type "continue" to resume your program.';
 
 export class TerminalFrontEnd implements DebuggerFrontEnd {
   readonly breakpoints = new Breakpoints();
@@ -24,25 +24,25 @@ export class TerminalFrontEnd implements DebuggerFrontEnd {
     this.#output = output;
   }
 
-  open(call: WaitingCall, source: CallSource): CallListener {
-    const view = new View(source, process.stdout, ADVICE);
+  beginCall(call: WaitingCall, source: CallSource): CallListener {
+    const view = new View(source, process.stdout, CONTINUE_HINT);
     return {
-      print: (text) => view.printed(text),
+      print: (text) => view.printScriptOutput(text),
       stopped: async (script, reason) => {
         this.#output.pause();
-        view.called(call);
+        view.printCall(call);
         const session = new PromptSession(script, view, { breakpoints: this.breakpoints, isCalled: true });
         const ending = await session.run(this.#lines, reason);
         if (!isRunning(call.process))
           view.error('The process that called this script has exited. Its tests may have timed out.');
-        this.#lines.rest();
+        this.#lines.releaseTerminal();
         this.#output.resume();
         return this.#resolveEnding(ending);
       },
     };
   }
 
-  #resolveEnding(ending: Ending): Ending {
+  #resolveEnding(ending: SessionEndReason): SessionEndReason {
     if (ending !== 'end of input') return ending;
     return this.#lines.isTerminal ? 'quit' : 'detach';
   }

@@ -2,6 +2,7 @@
  * Handles an editor's requests in the Debug Adapter Protocol (DAP). When the script finishes, it stays paused on its
  * last line so that the user can still step back. One more step forward ends the session.
  */
+
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
@@ -9,28 +10,33 @@ import {
   BREAKPOINT,
   type Direction,
   INTERRUPTED,
-  type Move,
+  type StepKind,
   type StopReason,
 } from '../../../embedded/scripting/debugger/navigator.ts';
-import { mentionedLines } from '../../../embedded/scripting/include/expanded-script.ts';
+import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReply } from '../../../embedded/wire/reply-text.ts';
 import { readNamedScript } from '../../../script-tools/project/project.ts';
 import { runCommand } from '../../terminal/run-command.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';
 import { runDebugged } from '../application/debug-application.ts';
-import { Breakpoints, type Opened } from '../target/breakpoints.ts';
+import { Breakpoints, type ScriptWithSource } from '../target/breakpoints.ts';
 import { realPath } from '../target/code-line.ts';
 import { moveForward } from '../target/move-forward.ts';
 import { type OpenedScript, openTarget } from '../target/target.ts';
-import type { Ending } from '../terminal/prompt-loop.ts';
+import type { SessionEndReason } from '../terminal/prompt-loop.ts';
 import { describeCall } from '../terminal/view.ts';
-import { type EditorBreakpoint, pendingBreakpoint, placedBreakpoint } from './editor-breakpoint.ts';
+import { CAPABILITIES, IMMEDIATE_REQUESTS, INTERRUPTION_BY_REQUEST } from './capabilities.ts';
+import {
+  describePendingBreakpoint,
+  describeResolvedBreakpoint,
+  type EditorBreakpoint,
+} from './editor-breakpoint.ts';
 import { Inspector } from './inspector.ts';
 import {
-  type Configuration,
   checkConfiguration,
   commandLineOf,
+  type LaunchConfiguration,
   withConfigurationNames,
 } from './launch-configuration.ts';
 import type { Request } from './message-stream.ts';
@@ -40,73 +46,45 @@ type Body = object | undefined;
 type Handler = (given: RequestArguments) => Body | Promise<Body>;
 
 /** The script that is currently being debugged. */
-interface Session extends Opened, OpenedScript {
-  readonly configuration: Configuration;
+interface Session extends ScriptWithSource, OpenedScript {
+  readonly configuration: LaunchConfiguration;
   readonly inspector: Inspector;
 }
 
-const THREAD = 1;
-
-const CAPABILITIES = {
-  supportsConfigurationDoneRequest: true,
-  supportsConditionalBreakpoints: true,
-  supportsDataBreakpoints: true,
-  supportsEvaluateForHovers: true,
-  supportsSetExpression: true,
-  supportsSetVariable: true,
-  supportsStepBack: true,
-  supportsRestartRequest: true,
-  supportsTerminateRequest: true,
-};
-
-/** Requests that interrupt a running script. Only `pause` is followed by a `stopped` event. */
-const INTERRUPTING: Readonly<Record<string, 'pause' | 'end'>> = {
-  pause: 'pause',
-  restart: 'end',
-  terminate: 'end',
-  disconnect: 'end',
-};
-
-/**
- * Requests that are answered immediately, even while the script runs. The script yields between time slices, so
- * breakpoints can change safely.
- */
-const ANSWERED_AT_ONCE: ReadonlySet<string> = new Set([
-  ...['initialize', 'threads', 'pause', 'setBreakpoints', 'setExceptionBreakpoints', 'setDataBreakpoints'],
-]);
+const THREAD_ID = 1;
 
 /** A command, such as `npm test`, whose scripts are being debugged. */
-interface Program {
-  readonly words: readonly string[];
-  readonly configuration: Configuration;
-  readonly ending: AbortController;
+interface DebuggedProgram {
+  readonly argv: readonly string[];
+  readonly configuration: LaunchConfiguration;
+  readonly abortController: AbortController;
   /** Resolves when the command has exited. */
-  ended: Promise<void>;
+  exited: Promise<void>;
   /** Resumes the debugged program, which is blocked until its script call returns. */
-  letGo?: (ending: Ending) => void;
+  resume?: (ending: SessionEndReason) => void;
 }
 
 export class Adapter {
   readonly #send: (message: object) => void;
   readonly #breakpoints = new Breakpoints<EditorBreakpoint>();
   #breakpointCount = 0;
-  /** The IDs of the data breakpoints, in the form that `#watchAll` parses. */
-  #dataIds: readonly string[] = [];
+  /** The IDs of the data breakpoints, in the form that `#applyDataBreakpoints` parses. */
+  #dataBreakpointIds: readonly string[] = [];
   #session: Session | undefined;
-  #program: Program | undefined;
+  #program: DebuggedProgram | undefined;
   readonly #frontEnd: DebuggerFrontEnd = {
     breakpoints: this.#breakpoints,
-    open: (call, source) => ({
+    beginCall: (call, source) => ({
       print: (text) => this.#print(text, 'stdout'),
-      stopped: (script, reason) => this.#debugCall(call, { script, whole: source }, reason),
+      stopped: (script, reason) => this.#debugCall(call, { script, expanded: source }, reason),
     }),
   };
   /** Whether the script has finished and its reply has been shown. */
   #hasEnded = false;
   #interruption: 'pause' | 'end' | undefined;
-  #run: Promise<void> = Promise.resolve();
+  #currentRun: Promise<void> = Promise.resolve();
   #isRunning = false;
-  isOver = false;
+  isDisconnected = false;
 
   constructor(send: (message: object) => void) {
     this.#send = send;
@@ -114,26 +92,26 @@ export class Adapter {
 
   /** Resolves when the script has paused or finished. */
   get whenStopped(): Promise<void> {
-    return this.#run;
+    return this.#currentRun;
   }
 
   /**
    * Call this as soon as a request arrives, even if others are queued before it, because some requests interrupt the
    * running script.
    */
-  announce({ command }: Request): void {
-    this.#interruption ??= INTERRUPTING[command];
+  interruptIfNeeded({ command }: Request): void {
+    this.#interruption ??= INTERRUPTION_BY_REQUEST[command];
   }
 
   /** Sends the response to a request, then starts any action that is reported through events, such as a step. */
   async handle({ seq, command, arguments: given }: Request): Promise<void> {
     const answer = (outcome: object): void =>
       this.#send({ type: 'response', request_seq: seq, command, ...outcome });
-    if (!ANSWERED_AT_ONCE.has(command)) await this.#run;
-    if (!this.#isRunning && command in INTERRUPTING) this.#interruption = undefined;
+    if (!IMMEDIATE_REQUESTS.has(command)) await this.#currentRun;
+    if (!this.#isRunning && command in INTERRUPTION_BY_REQUEST) this.#interruption = undefined;
     try {
-      const handler = this.#handlers[command] ?? this.#inspections[command];
-      if (handler === undefined && !(command in this.#actions))
+      const handler = this.#handlers[command] ?? this.#inspectionHandlers[command];
+      if (handler === undefined && !(command in this.#postResponseActions))
         throw new Error(`unsupported request: ${command}`);
       const body = await handler?.((given ?? {}) as RequestArguments);
       answer({ success: true, ...(body !== undefined && { body }) });
@@ -141,21 +119,21 @@ export class Adapter {
       answer({ success: false, message: error instanceof Error ? error.message : String(error) });
       return;
     }
-    const move = this.#actions[command];
+    const move = this.#postResponseActions[command];
     if (move !== undefined && (this.#session ?? this.#program) !== undefined)
-      this.#run = Promise.resolve(move());
+      this.#currentRun = Promise.resolve(move());
   }
 
   async close(): Promise<void> {
     this.#interruption = 'end';
-    await this.#run.catch(() => undefined); // Ignore any error: the transport reports it via `whenStopped`.
-    this.#endProgram();
-    await this.#program?.ended;
+    await this.#currentRun.catch(() => undefined); // Ignore any error: the transport reports it via `whenStopped`.
+    this.#stopProgram();
+    await this.#program?.exited;
     await this.#session?.close();
     this.#session = undefined;
   }
 
-  get #opened(): Session {
+  get #requiredSession(): Session {
     if (this.#session === undefined) throw new Error('no script has been launched');
     return this.#session;
   }
@@ -163,27 +141,30 @@ export class Adapter {
   readonly #handlers: Readonly<Record<string, Handler>> = {
     initialize: () => CAPABILITIES,
     launch: (given) => this.#launch(given),
-    restart: ({ arguments: given }) => this.#launch(given ?? this.#opened.configuration),
+    restart: ({ arguments: given }) => this.#launch(given ?? this.#requiredSession.configuration),
     setBreakpoints: ({ source, breakpoints = [] }) => this.#setBreakpoints(source?.path ?? '', breakpoints),
     setExceptionBreakpoints: () => undefined,
     dataBreakpointInfo: (given) => this.#dataBreakpointInfo(given),
     setDataBreakpoints: ({ breakpoints = [] }) => {
-      this.#dataIds = breakpoints.map(({ dataId = '' }) => dataId);
-      if (this.#session !== undefined) this.#watchAll(this.#session);
+      this.#dataBreakpointIds = breakpoints.map(({ dataId = '' }) => dataId);
+      if (this.#session !== undefined) this.#applyDataBreakpoints(this.#session);
       return { breakpoints: breakpoints.map(() => ({ verified: true })) };
     },
-    threads: () => ({ threads: [{ id: THREAD, name: 'script' }] }),
+    threads: () => ({ threads: [{ id: THREAD_ID, name: 'script' }] }),
     pause: () => undefined,
     disconnect: () => {
-      this.isOver = true;
+      this.isDisconnected = true;
       return undefined;
     },
   };
 
   /** Requests that inspect the paused script. */
-  readonly #inspections: Readonly<Record<string, Handler>> = Object.fromEntries(
+  readonly #inspectionHandlers: Readonly<Record<string, Handler>> = Object.fromEntries(
     (['stackTrace', 'scopes', 'variables', 'setVariable', 'setExpression', 'evaluate'] as const).map(
-      (command) => [command, (given: RequestArguments): Body => this.#opened.inspector[command](given)],
+      (command) => [
+        command,
+        (given: RequestArguments): Body => this.#requiredSession.inspector[command](given),
+      ],
     ),
   );
 
@@ -191,36 +172,41 @@ export class Adapter {
    * The action for each DAP request that has one, such as a step. It starts only after the response to the request has
    * been sent.
    */
-  readonly #actions: Readonly<Record<string, () => void | Promise<void>>> = {
-    launch: () => this.#event('initialized'),
-    configurationDone: () => this.#begin(),
+  readonly #postResponseActions: Readonly<Record<string, () => void | Promise<void>>> = {
+    launch: () => this.#sendEvent('initialized'),
+    configurationDone: () => this.#startScript(),
     continue: () => this.#move('on', 'forward'),
     next: () => this.#move('over', 'forward'),
     stepIn: () => this.#move('into', 'forward'),
     stepOut: () => this.#move('out', 'forward'),
     stepBack: () => this.#move('over', 'back'),
     reverseContinue: () => this.#move('on', 'back'),
-    restart: () => this.#begin(),
-    terminate: () => (this.#program === undefined ? this.#event('terminated') : this.#endProgram()),
+    restart: () => this.#startScript(),
+    terminate: () => (this.#program === undefined ? this.#sendEvent('terminated') : this.#stopProgram()),
   };
 
-  #event(event: string, body: object = {}): void {
+  #sendEvent(event: string, body: object = {}): void {
     this.#send({ type: 'event', event, body });
   }
 
   /** Prints to the debug console. Lua strings are byte strings, so decode them as UTF-8 first. */
   #print(text: string, category = 'console'): void {
-    this.#event('output', { category, output: `${toText(bytes(text))}\n` });
+    this.#sendEvent('output', { category, output: `${toText(bytes(text))}\n` });
   }
 
   /** Loads the current version of the script. If that fails, the previous session stays open. */
-  async #launch(given: Configuration): Promise<undefined> {
+  async #launch(given: LaunchConfiguration): Promise<undefined> {
     const configuration = checkConfiguration(given);
-    const words = commandLineOf(configuration);
-    if (words !== undefined) {
+    const argv = commandLineOf(configuration);
+    if (argv !== undefined) {
       if (this.#program !== undefined)
         throw new Error('cannot restart a command: stop the session and start a new one');
-      this.#program = { words, configuration, ending: new AbortController(), ended: Promise.resolve() };
+      this.#program = {
+        argv,
+        configuration,
+        abortController: new AbortController(),
+        exited: Promise.resolve(),
+      };
       return;
     }
     const { program, keys = [], args = [], data, before, compat } = configuration;
@@ -228,8 +214,8 @@ export class Adapter {
       throw new Error(
         'the configuration needs "program", the path of a Lua file, or "command", such as npm test',
       );
-    const whole = await readNamedScript(program);
-    if (isLibrary(whole.text) !== (configuration.function !== undefined))
+    const expanded = await readNamedScript(program);
+    if (isLibrary(expanded.text) !== (configuration.function !== undefined))
       throw new Error(
         configuration.function === undefined
           ? `${program} is a function library: set "function" in the configuration to the name of the function to call`
@@ -237,7 +223,7 @@ export class Adapter {
       );
     const opened = await openTarget(
       {
-        whole,
+        expanded,
         functionName: configuration.function === undefined ? undefined : fromText(configuration.function),
         keys: keys.map((key) => fromText(`${key}`)),
         args: args.map((arg) => fromText(`${arg}`)),
@@ -250,15 +236,15 @@ export class Adapter {
       throw new Error(withConfigurationNames(error.message));
     });
     await this.#session?.close();
-    this.#session = { ...opened, whole, configuration, inspector: new Inspector(opened.script, whole) };
+    this.#session = { ...opened, expanded, configuration, inspector: new Inspector(opened.script, expanded) };
     this.#hasEnded = false;
-    this.#watchAll(this.#session);
+    this.#applyDataBreakpoints(this.#session);
     this.#showBreakpoints(this.#session);
   }
 
   #showBreakpoints(session: Session): void {
-    for (const breakpoint of this.#shownBreakpoints(session))
-      this.#event('breakpoint', { reason: 'changed', breakpoint });
+    for (const breakpoint of this.#applyBreakpoints(session))
+      this.#sendEvent('breakpoint', { reason: 'changed', breakpoint });
   }
 
   /** Replaces the breakpoints of a file. */
@@ -273,17 +259,19 @@ export class Adapter {
     this.#frontEnd.changed?.();
     const shown =
       this.#session === undefined && this.#program !== undefined
-        ? this.#breakpoints.all.map(pendingBreakpoint)
-        : this.#shownBreakpoints(this.#opened);
+        ? this.#breakpoints.all.map(describePendingBreakpoint)
+        : this.#applyBreakpoints(this.#requiredSession);
     return { breakpoints: shown.slice(others.length) };
   }
 
   /** Applies all breakpoints to the script, and returns them as DAP `Breakpoint` objects. */
-  #shownBreakpoints(session: Session): readonly object[] {
+  #applyBreakpoints(session: Session): readonly object[] {
     const shown = this.#breakpoints.applyTo(session).map((placed, i) => {
       const wanted = this.#breakpoints.all[i] as EditorBreakpoint;
       const isLater = this.#program !== undefined && 'cause' in placed && placed.cause === 'elsewhere';
-      return isLater ? pendingBreakpoint(wanted) : placedBreakpoint(wanted, placed, session.whole);
+      return isLater
+        ? describePendingBreakpoint(wanted)
+        : describeResolvedBreakpoint(wanted, placed, session.expanded);
     });
     if (session.configuration.noDebug === true) session.script.navigator.breakpoints.clear();
     return shown;
@@ -291,21 +279,23 @@ export class Adapter {
 
   /** Says whether a variable or an expression can be watched, and returns the ID for its data breakpoint. */
   #dataBreakpointInfo(given: RequestArguments): object {
-    const { script, inspector } = this.#opened;
+    const { script, inspector } = this.#requiredSession;
     const { name = '', variablesReference, frameId = 1 } = given;
     const found =
-      variablesReference === undefined ? { path: fromText(name), level: frameId - 1 } : inspector.find(given);
-    const mistake = found === undefined ? 'it is not a variable' : script.mistakeIn(found.path);
+      variablesReference === undefined
+        ? { path: fromText(name), level: frameId - 1 }
+        : inspector.findExpression(given);
+    const mistake = found === undefined ? 'it is not a variable' : script.validateExpression(found.path);
     if (found === undefined || mistake !== undefined)
       return { dataId: null, description: `${name} cannot be watched: ${mistake}` };
     const description = toText(bytes(found.path));
-    const dataId = `${script.navigator.functionAt(found.level)} ${description}`;
+    const dataId = `${script.navigator.frameIdAt(found.level)} ${description}`;
     return { dataId, description, accessTypes: ['write'] };
   }
 
-  #watchAll({ script: { navigator } }: Opened): void {
+  #applyDataBreakpoints({ script: { navigator } }: ScriptWithSource): void {
     navigator.watches.clear();
-    for (const dataId of this.#dataIds) {
+    for (const dataId of this.#dataBreakpointIds) {
       const [, scope, expression = ''] = /^(\d+) (.*)$/s.exec(dataId) ?? [];
       navigator.watches.add(fromText(expression), Number(scope));
     }
@@ -315,70 +305,74 @@ export class Adapter {
    * Starts the debugged program, such as `npm test`, in the background, so that the editor's requests can still be
    * answered.
    */
-  #startProgram(program: Program): void {
-    const { words, configuration, ending } = program;
+  #startProgram(program: DebuggedProgram): void {
+    const { argv, configuration, abortController } = program;
     const { cwd, script, noDebug } = configuration;
     const options = {
       ...(cwd !== undefined && { cwd }),
-      signal: ending.signal,
+      signal: abortController.signal,
       onOutput: (category: string, chunk: Buffer) =>
-        this.#event('output', { category, output: chunk.toString() }),
+        this.#sendEvent('output', { category, output: chunk.toString() }),
     };
     const run =
       noDebug === true
-        ? runCommand(words, {}, options).then((code) => ({ code, remark: undefined }))
-        : runDebugged(words, this.#frontEnd, { ...options, script });
-    program.ended = run
-      .then(({ code, remark }) => {
-        if (remark !== undefined) this.#print(fromText(remark));
-        this.#event('exited', { exitCode: code });
+        ? runCommand(argv, {}, options).then((code) => ({ code, explanation: undefined }))
+        : runDebugged(argv, this.#frontEnd, { ...options, script });
+    program.exited = run
+      .then(({ code, explanation }) => {
+        if (explanation !== undefined) this.#print(fromText(explanation));
+        this.#sendEvent('exited', { exitCode: code });
       })
       .catch((error: Error) => this.#print(fromText(error.message), 'stderr'))
-      .then(() => this.#event('terminated'));
+      .then(() => this.#sendEvent('terminated'));
   }
 
-  #endProgram(): void {
-    this.#program?.letGo?.('quit');
-    this.#program?.ending.abort();
+  #stopProgram(): void {
+    this.#program?.resume?.('quit');
+    this.#program?.abortController.abort();
   }
 
   /**
    * Shows a paused script call from the debugged program in the editor. Resolves when the user lets the program
    * continue.
    */
-  #debugCall(call: ForwardedCall, opened: Opened, reason: StopReason | undefined): Promise<Ending> {
-    const program = this.#program as Program;
+  #debugCall(
+    call: ForwardedCall,
+    opened: ScriptWithSource,
+    reason: StopReason | undefined,
+  ): Promise<SessionEndReason> {
+    const program = this.#program as DebuggedProgram;
     const { configuration } = program;
-    const inspector = new Inspector(opened.script, opened.whole);
+    const inspector = new Inspector(opened.script, opened.expanded);
     this.#session = { ...opened, configuration, inspector, close: () => Promise.resolve() };
     this.#hasEnded = false;
-    this.#watchAll(this.#session);
+    this.#applyDataBreakpoints(this.#session);
     this.#showBreakpoints(this.#session);
     this.#print(describeCall(call));
-    this.#stopped(...(reason === undefined ? (['entry'] as const) : reasonFor(reason)));
+    this.#sendStopped(...(reason === undefined ? (['entry'] as const) : toDapStopReason(reason)));
     return new Promise((resolve) => {
-      program.letGo = (ending) => {
+      program.resume = (ending) => {
         this.#session = undefined;
-        delete program.letGo;
+        delete program.resume;
         resolve(ending);
       };
     });
   }
 
-  async #begin(): Promise<void> {
+  async #startScript(): Promise<void> {
     if (this.#program !== undefined) {
       this.#startProgram(this.#program);
       return;
     }
-    const { script, configuration } = this.#opened;
+    const { script, configuration } = this.#requiredSession;
     const { stopOnEntry = false, noDebug = false } = configuration;
-    if (stopOnEntry && !noDebug) this.#stopped('entry');
-    else if (script.navigator.isAtBreakpoint) this.#stopped('breakpoint');
+    if (stopOnEntry && !noDebug) this.#sendStopped('entry');
+    else if (script.navigator.isAtBreakpoint) this.#sendStopped('breakpoint');
     else await this.#move('on', 'forward');
   }
 
-  async #move(move: Move, direction: Direction): Promise<void> {
-    const { script } = this.#opened;
+  async #move(move: StepKind, direction: Direction): Promise<void> {
+    const { script } = this.#requiredSession;
     const before = script.commandCount;
     this.#isRunning = true;
     const why =
@@ -392,45 +386,45 @@ export class Adapter {
     if (direction === 'forward' && !this.#hasEnded)
       for (const { words, reply } of script.commandsFrom(before)) this.#print(`${words} => ${reply}`);
     if (script.reply !== undefined) {
-      this.#end(this.#opened);
+      this.#handleScriptEnd(this.#requiredSession);
       return;
     }
     if (direction === 'back') this.#hasEnded = false;
-    this.#stopped(...reasonFor(why));
+    this.#sendStopped(...toDapStopReason(why));
   }
 
   /**
    * Handles the end of the script. The first time, shows the reply and pauses on the last line. The second time, ends
    * the session or resumes the debugged program.
    */
-  #end({ script, whole, configuration }: Session): void {
+  #handleScriptEnd({ script, expanded, configuration }: Session): void {
     const { reply = null } = script;
     const isFinal = this.#hasEnded || configuration.noDebug === true;
     if (!this.#hasEnded) {
       this.#print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
       if (reply instanceof ErrorReply)
-        for (const line of mentionedLines(reply.text, whole)) this.#print(fromText(line));
+        for (const line of mapErrorLines(reply.text, expanded)) this.#print(fromText(line));
     }
     this.#hasEnded = true;
-    if (isFinal && this.#program?.letGo !== undefined) {
-      this.#program.letGo('go on');
+    if (isFinal && this.#program?.resume !== undefined) {
+      this.#program.resume('go on');
       return;
     }
     if (isFinal) {
-      this.#event('exited', { exitCode: reply instanceof ErrorReply ? 1 : 0 });
-      this.#event('terminated');
+      this.#sendEvent('exited', { exitCode: reply instanceof ErrorReply ? 1 : 0 });
+      this.#sendEvent('terminated');
       return;
     }
     script.goTo(script.step);
-    if (reply instanceof ErrorReply) this.#stopped('exception', reply.text);
-    else this.#stopped('pause', 'the script has finished');
+    if (reply instanceof ErrorReply) this.#sendStopped('exception', reply.text);
+    else this.#sendStopped('pause', 'the script has finished');
   }
 
-  #stopped(reason: string, text?: string): void {
-    this.#session?.inspector.forget();
-    this.#event('stopped', {
+  #sendStopped(reason: string, text?: string): void {
+    this.#session?.inspector.clearReferences();
+    this.#sendEvent('stopped', {
       reason,
-      threadId: THREAD,
+      threadId: THREAD_ID,
       allThreadsStopped: true,
       ...(text !== undefined && { text: toText(bytes(text)), description: toText(bytes(text)) }),
     });
@@ -438,7 +432,7 @@ export class Adapter {
 }
 
 /** Converts a stop reason to DAP's `reason`, plus a description if the reason alone isn't enough. */
-function reasonFor(why: StopReason | undefined): readonly [reason: string, text?: string] {
+function toDapStopReason(why: StopReason | undefined): readonly [reason: string, text?: string] {
   if (why === undefined) return ['step'];
   const reason = why.kind === 'watch' ? 'data breakpoint' : why.kind;
   return why === INTERRUPTED || why === BREAKPOINT ? [reason] : [reason, why.text];

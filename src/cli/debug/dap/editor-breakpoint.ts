@@ -2,18 +2,18 @@
 import { type ExpandedScript, originOf } from '../../../embedded/scripting/include/expanded-script.ts';
 import {
   type Breakpoint,
+  type BreakpointResolution,
   checkPendingBreakpoint,
   PENDING_MESSAGE,
-  type Placed,
 } from '../target/breakpoints.ts';
-import { fileNamed } from '../target/code-line.ts';
+import { findSourceFile } from '../target/code-line.ts';
 
 export interface EditorBreakpoint extends Breakpoint {
   readonly id: number;
 }
 
 /** Describes a breakpoint in a script that the debugged command hasn't called yet. */
-export function pendingBreakpoint(wanted: EditorBreakpoint): object {
+export function describePendingBreakpoint(wanted: EditorBreakpoint): object {
   return {
     id: wanted.id,
     line: wanted.line,
@@ -26,13 +26,13 @@ export function pendingBreakpoint(wanted: EditorBreakpoint): object {
  * Describes a breakpoint in the open script. If the next line with code is inside an interpolated `${…}` fragment, the
  * breakpoint is still shown on the line where the user set it.
  */
-export function placedBreakpoint(
+export function describeResolvedBreakpoint(
   { id, file, line }: EditorBreakpoint,
-  placed: Placed,
+  placed: BreakpointResolution,
   whole: ExpandedScript,
 ): object {
   if ('mistake' in placed) return { id, verified: false, message: placed.mistake };
   const origin = originOf(whole, placed.line);
-  const isBelow = origin.file === fileNamed(whole, file) && origin.line >= line;
+  const isBelow = origin.file === findSourceFile(whole, file) && origin.line >= line;
   return { id, verified: true, line: isBelow ? origin.line : line };
 }

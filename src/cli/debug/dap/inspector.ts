@@ -15,9 +15,9 @@ import {
 import type { RequestArguments } from './request.ts';
 
 /** Longer values are truncated for display. The user can still expand a table to see its contents. */
-const MAX_LENGTH = 500;
+const MAX_VALUE_LENGTH = 500;
 /** In the debug console, a line that starts with `redis ` is a Redis command rather than Lua. */
-const REDIS = /^redis\s+(.+)$/is;
+const REDIS_COMMAND_PATTERN = /^redis\s+(.+)$/is;
 
 /** A scope or a table, which the user can expand in the editor. */
 interface Container {
@@ -39,23 +39,23 @@ interface FrameExpression {
 
 export class Inspector {
   readonly #script: ScriptDebugger;
-  readonly #whole: ExpandedScript;
+  readonly #expandedScript: ExpandedScript;
   /** The containers, indexed by `variablesReference - 1`. They are valid until the script resumes. */
   #containers: Container[] = [];
 
   constructor(script: ScriptDebugger, whole: ExpandedScript) {
     this.#script = script;
-    this.#whole = whole;
+    this.#expandedScript = whole;
   }
 
   /** Invalidates all variable references. Call it whenever the script has been stepped or resumed. */
-  forget(): void {
+  clearReferences(): void {
     this.#containers = [];
   }
 
   stackTrace(): object {
-    const stackFrames = this.#script.functions.map(({ name = 'script', line: wholeLine }, level) => {
-      const { file, line } = originOf(this.#whole, wholeLine);
+    const stackFrames = this.#script.stackFrames.map(({ name = 'script', line: wholeLine }, level) => {
+      const { file, line } = originOf(this.#expandedScript, wholeLine);
       const source = { name: basename(file), path: resolve(file) };
       return { id: level + 1, name: decodeForDisplay(name), line, column: 1, source };
     });
@@ -76,7 +76,7 @@ export class Inspector {
         scope('Commands', {
           contents: () =>
             this.#script.commandsFrom(0).map(({ line, words, reply }) => ({
-              name: fromText(formatLine(this.#whole, line)),
+              name: fromText(formatLine(this.#expandedScript, line)),
               text: `${words} => ${reply}`,
               value: undefined,
             })),
@@ -88,7 +88,7 @@ export class Inspector {
   /** Returns KEYS and ARGV, or nothing for a library function, which doesn't have them. */
   #globals(): readonly ShownVariable[] {
     return ['KEYS', 'ARGV'].flatMap((name) => {
-      const result = this.#script.look(name);
+      const result = this.#script.inspect(name);
       return 'error' in result ? [] : { name, ...result };
     });
   }
@@ -101,7 +101,7 @@ export class Inspector {
         const path = container && pathOf(container, each);
         return {
           name: decodeForDisplay(each.name),
-          ...this.#value(each, { path, level: container?.level ?? 0 }),
+          ...this.#formatValue(each, { path, level: container?.level ?? 0 }),
           ...(path !== undefined && { evaluateName: decodeForDisplay(path) }),
         };
       }),
@@ -109,7 +109,7 @@ export class Inspector {
   }
 
   /** Returns the Lua expression for a variable in a container, or undefined if no expression refers to it. */
-  find({ variablesReference = 0, name = '' }: RequestArguments): FrameExpression | undefined {
+  findExpression({ variablesReference = 0, name = '' }: RequestArguments): FrameExpression | undefined {
     const container = this.#containers[variablesReference - 1];
     const variable = container?.contents().find((each) => decodeForDisplay(each.name) === name);
     const path = container && variable && pathOf(container, variable);
@@ -117,19 +117,19 @@ export class Inspector {
   }
 
   setVariable(given: RequestArguments): object {
-    const found = this.find(given);
+    const found = this.findExpression(given);
     if (found === undefined) throw new Error(`${given.name} cannot be changed here`);
-    return this.#set(found, given.value);
+    return this.#assign(found, given.value);
   }
 
   /** Assigns a value to an expression in the editor's watch list. */
   setExpression({ expression = '', frameId = 1, value }: RequestArguments): object {
-    return this.#set({ path: fromText(expression), level: frameId - 1 }, value);
+    return this.#assign({ path: fromText(expression), level: frameId - 1 }, value);
   }
 
-  #set({ path, level }: FrameExpression, value = ''): object {
+  #assign({ path, level }: FrameExpression, value = ''): object {
     this.#unwrap(this.#script.execute(`${path} = ${fromText(value)}`, level));
-    return this.#value(this.#unwrap(this.#script.look(path, level)), { path, level });
+    return this.#formatValue(this.#unwrap(this.#script.inspect(path, level)), { path, level });
   }
 
   /**
@@ -137,17 +137,17 @@ export class Inspector {
    * read-only.
    */
   evaluate({ expression = '', frameId = 1, context }: RequestArguments): object {
-    const words = context === 'repl' ? REDIS.exec(expression)?.[1] : undefined;
+    const words = context === 'repl' ? REDIS_COMMAND_PATTERN.exec(expression)?.[1] : undefined;
     if (words !== undefined) {
       const result = this.#script.command(splitArguments(fromText(words)) ?? []);
       return { result: decodeForDisplay(result), variablesReference: 0 };
     }
     const [text, level] = [fromText(expression), frameId - 1];
     const isLook = context !== 'repl';
-    const result = isLook ? this.#script.look(text, level) : this.#script.execute(text, level);
+    const result = isLook ? this.#script.inspect(text, level) : this.#script.execute(text, level);
     // Console input may have side effects, so don't offer it as an expression that the editor could evaluate again.
     const path = isLook ? (/^[\w.]+$/.test(text) ? text : `(${text})`) : undefined;
-    const { value, variablesReference } = this.#value(this.#unwrap(result), { path, level });
+    const { value, variablesReference } = this.#formatValue(this.#unwrap(result), { path, level });
     return { result: value, variablesReference };
   }
 
@@ -164,13 +164,15 @@ export class Inspector {
    * Formats a value for the editor, with a reference for expanding it if it is a table.
    * @param place the table's Lua expression and stack frame
    */
-  #value(
+  #formatValue(
     { text, value }: Pick<ShownVariable, 'text' | 'value'>,
     place: Omit<Container, 'contents'>,
   ): { value: string; variablesReference: number } {
     const contents = (): readonly ShownVariable[] => this.#script.contentsOf(value) ?? [];
     return {
-      value: decodeForDisplay(text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}...` : text),
+      value: decodeForDisplay(
+        text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}...` : text,
+      ),
       variablesReference: contents().length === 0 ? 0 : this.#addContainer({ ...place, contents }),
     };
   }
@@ -181,9 +183,9 @@ export class Inspector {
 }
 
 /** Returns the Lua expression for a variable or a table entry. */
-function pathOf({ path }: Container, { name, access }: ShownVariable): string | undefined {
+function pathOf({ path }: Container, { name, accessSuffix }: ShownVariable): string | undefined {
   if (path === '') return name;
-  return path && access && `${path}${access}`;
+  return path && accessSuffix && `${path}${accessSuffix}`;
 }
 
 /** Lua strings are byte strings, so decode them as UTF-8 for display. */

@@ -3,7 +3,7 @@ import { splitArguments } from '../../../base/split-arguments.ts';
 import { COMPAT_SERVERS, type CompatServer } from '../../../embedded/compat/compat.ts';
 import { isScript } from '../target/script-argument.ts';
 
-export interface Configuration {
+export interface LaunchConfiguration {
   /** The path of a Lua file, or an executable to run with `args`, whose scripts are then debugged. */
   readonly program?: string;
   /** A whole command line whose scripts are debugged, such as `npm test`. */
@@ -24,26 +24,26 @@ export interface Configuration {
   readonly noDebug?: boolean;
 }
 
-type Check = readonly [isRight: (value: unknown) => boolean, what: string];
+type FieldCheck = readonly [isRight: (value: unknown) => boolean, what: string];
 
 const isString = (value: unknown): boolean => typeof value === 'string';
 const isArgument = (value: unknown): boolean => isString(value) || typeof value === 'number';
-const STRING: Check = [isString, 'a string'];
-const ARGUMENT_LIST: Check = [
+const STRING_CHECK: FieldCheck = [isString, 'a string'];
+const ARGUMENT_LIST_CHECK: FieldCheck = [
   (value) => Array.isArray(value) && value.every(isArgument),
   'an array of strings and numbers, such as ["apples", 2]',
 ];
-const BOOLEAN: Check = [(value) => typeof value === 'boolean', 'true or false'];
+const BOOLEAN_CHECK: FieldCheck = [(value) => typeof value === 'boolean', 'true or false'];
 
-const FIELDS: Readonly<Record<keyof Configuration, Check>> = {
-  program: STRING,
-  command: STRING,
-  cwd: STRING,
-  script: STRING,
-  function: STRING,
-  keys: ARGUMENT_LIST,
-  args: ARGUMENT_LIST,
-  data: STRING,
+const CHECK_BY_FIELD: Readonly<Record<keyof LaunchConfiguration, FieldCheck>> = {
+  program: STRING_CHECK,
+  command: STRING_CHECK,
+  cwd: STRING_CHECK,
+  script: STRING_CHECK,
+  function: STRING_CHECK,
+  keys: ARGUMENT_LIST_CHECK,
+  args: ARGUMENT_LIST_CHECK,
+  data: STRING_CHECK,
   before: [
     (value) => Array.isArray(value) && value.every(isString),
     'an array of commands, such as ["SET apples 7"]',
@@ -52,17 +52,17 @@ const FIELDS: Readonly<Record<keyof Configuration, Check>> = {
     (value) => COMPAT_SERVERS.some((server) => server === value),
     `one of ${COMPAT_SERVERS.join(', ')}`,
   ],
-  stopOnEntry: BOOLEAN,
-  noDebug: BOOLEAN,
+  stopOnEntry: BOOLEAN_CHECK,
+  noDebug: BOOLEAN_CHECK,
 };
 
 /**
  * Checks the types of the known fields. Unknown fields are allowed, because editors add their own.
  * @throws Error that names the invalid field
  */
-export function checkConfiguration(given: Configuration): Configuration {
-  for (const [name, [isRight, what]] of Object.entries(FIELDS)) {
-    const value = given[name as keyof Configuration];
+export function checkConfiguration(given: LaunchConfiguration): LaunchConfiguration {
+  for (const [name, [isRight, what]] of Object.entries(CHECK_BY_FIELD)) {
+    const value = given[name as keyof LaunchConfiguration];
     if (value !== undefined && !isRight(value))
       throw new Error(`"${name}" in the configuration must be ${what}`);
   }
@@ -70,7 +70,11 @@ export function checkConfiguration(given: Configuration): Configuration {
 }
 
 /** Returns the command to run and its arguments, or undefined if the configuration debugs a single script. */
-export function commandLineOf({ program, command, args = [] }: Configuration): readonly string[] | undefined {
+export function commandLineOf({
+  program,
+  command,
+  args = [],
+}: LaunchConfiguration): readonly string[] | undefined {
   if (command !== undefined) return splitArguments(command) ?? [command];
   return program === undefined || isScript(program) ? undefined : [program, ...args.map(String)];
 }

@@ -8,13 +8,13 @@ export interface Request {
   readonly arguments?: unknown;
 }
 
-const END_OF_HEAD = '\r\n\r\n';
-const LENGTH = /^Content-Length: *(\d+)$/im;
+const HEADER_TERMINATOR = '\r\n\r\n';
+const CONTENT_LENGTH_PATTERN = /^Content-Length: *(\d+)$/im;
 /**
  * The maximum message size, far above what any editor sends. Without a limit, a corrupt length would make the adapter
  * wait forever.
  */
-const MAX_BYTES = 2 ** 26;
+const MAX_MESSAGE_BYTES = 2 ** 26;
 
 /** Splits a byte stream into messages. */
 export class MessageReader {
@@ -27,18 +27,20 @@ export class MessageReader {
   read(chunk: Buffer): Request[] {
     this.#input = Buffer.concat([this.#input, chunk]);
     const messages: Request[] = [];
-    for (let next = this.#next(); next !== undefined; next = this.#next())
+    for (let next = this.#takeNextBody(); next !== undefined; next = this.#takeNextBody())
       messages.push(JSON.parse(next) as Request);
     return messages;
   }
 
-  #next(): string | undefined {
-    const end = this.#input.indexOf(END_OF_HEAD);
+  #takeNextBody(): string | undefined {
+    const end = this.#input.indexOf(HEADER_TERMINATOR);
     if (end < 0) return undefined;
-    const length = Number(LENGTH.exec(this.#input.toString('latin1', 0, end))?.[1] ?? Number.NaN);
-    if (!(length <= MAX_BYTES))
+    const length = Number(
+      CONTENT_LENGTH_PATTERN.exec(this.#input.toString('latin1', 0, end))?.[1] ?? Number.NaN,
+    );
+    if (!(length <= MAX_MESSAGE_BYTES))
       throw new Error('invalid Debug Adapter Protocol message: missing or invalid Content-Length');
-    const start = end + END_OF_HEAD.length;
+    const start = end + HEADER_TERMINATOR.length;
     if (this.#input.length < start + length) return undefined;
     const body = this.#input.toString('utf8', start, start + length);
     this.#input = this.#input.subarray(start + length);
@@ -48,5 +50,5 @@ export class MessageReader {
 
 export function encodeMessage(message: object): string {
   const body = JSON.stringify(message);
-  return `Content-Length: ${Buffer.byteLength(body)}${END_OF_HEAD}${body}`;
+  return `Content-Length: ${Buffer.byteLength(body)}${HEADER_TERMINATOR}${body}`;
 }

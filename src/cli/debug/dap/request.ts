@@ -1,5 +1,5 @@
 /** The arguments of the DAP requests that the Adapter supports. Each request uses only a few of these fields. */
-import type { Configuration } from './launch-configuration.ts';
+import type { LaunchConfiguration } from './launch-configuration.ts';
 
 export interface SourceBreakpoint {
   readonly line?: number;
@@ -8,9 +8,9 @@ export interface SourceBreakpoint {
   readonly dataId?: string;
 }
 
-export interface RequestArguments extends Configuration {
+export interface RequestArguments extends LaunchConfiguration {
   /** For `restart`: the latest launch configuration. */
-  readonly arguments?: Configuration;
+  readonly arguments?: LaunchConfiguration;
   readonly source?: { readonly path?: string };
   readonly breakpoints?: readonly SourceBreakpoint[];
   readonly frameId?: number;

@@ -1,13 +1,13 @@
 /** Serves the Debug Adapter Protocol over standard input and output, or on a loopback port. */
 import { createServer, type Socket } from 'node:net';
-import { reasonOf } from '../../../base/system-error.ts';
+import { describeSystemError } from '../../../base/system-error.ts';
 import { Adapter } from './adapter.ts';
 import { encodeMessage, MessageReader, type Request } from './message-stream.ts';
 
 const HOST = '127.0.0.1';
 
 /** Resolves when the session ends. With a port it never resolves, because the editor may start more sessions. */
-export async function serveEditor(port: number | true): Promise<void> {
+export async function serveDebugAdapter(port: number | true): Promise<void> {
   if (port === true) {
     await runSession(process.stdin, process.stdout);
     return;
@@ -15,11 +15,13 @@ export async function serveEditor(port: number | true): Promise<void> {
   const server = createServer((socket: Socket) => {
     socket.on('error', () => socket.destroy());
     runSession(socket, socket)
-      .catch((error: unknown) => console.error(reasonOf(error)))
+      .catch((error: unknown) => console.error(describeSystemError(error)))
       .finally(() => socket.end());
   });
   await new Promise<void>((_resolve, reject) => {
-    server.on('error', (error) => reject(new Error(`cannot listen on port ${port}: ${reasonOf(error)}`)));
+    server.on('error', (error) =>
+      reject(new Error(`cannot listen on port ${port}: ${describeSystemError(error)}`)),
+    );
     server.listen(port, HOST, () => {
       const address = server.address();
       console.log(`Ready for an editor on port ${typeof address === 'object' ? address?.port : port}`);
@@ -35,14 +37,14 @@ function runSession(input: NodeJS.ReadableStream, output: NodeJS.WritableStream)
   return new Promise<void>((resolve, reject) => {
     let work = Promise.resolve();
     const carryOut = async (request: Request): Promise<void> => {
-      if (!adapter.isOver) await adapter.handle(request);
-      if (adapter.isOver) resolve();
+      if (!adapter.isDisconnected) await adapter.handle(request);
+      if (adapter.isDisconnected) resolve();
       adapter.whenStopped.catch(reject);
     };
     input.on('data', (chunk: Buffer) => {
       try {
         for (const request of reader.read(chunk)) {
-          adapter.announce(request);
+          adapter.interruptIfNeeded(request);
           work = work.then(() => carryOut(request));
         }
       } catch (error) {

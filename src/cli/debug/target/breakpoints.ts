@@ -13,7 +13,7 @@ import {
   type Origin,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isSourceFile } from '../../../script-tools/project/embedded/read-source-files.ts';
-import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
+import { codeLineAt, filesOf, findSourceFile } from './code-line.ts';
 
 export interface Breakpoint extends Origin {
   /**
@@ -23,9 +23,9 @@ export interface Breakpoint extends Origin {
 }
 
 /** A breakpoint's line in the assembled script, or the reason why it can't be set. */
-export type Placed = { readonly line: number } | Misplaced;
+export type BreakpointResolution = { readonly line: number } | UnresolvedBreakpoint;
 
-interface Misplaced {
+interface UnresolvedBreakpoint {
   readonly mistake: string;
   /** `elsewhere` means that the location isn't in this script, but may be in another one. */
   readonly cause: 'condition' | 'place' | 'elsewhere';
@@ -35,16 +35,16 @@ interface Misplaced {
 export const PENDING_MESSAGE = 'pending until your program calls that script';
 
 /** A script that is open in the debugger, with its source files. */
-export interface Opened {
+export interface ScriptWithSource {
   readonly script: ScriptDebugger;
-  readonly whole: ExpandedScript;
+  readonly expanded: ExpandedScript;
 }
 
 export class Breakpoints<Kind extends Breakpoint = Breakpoint> {
   all: readonly Kind[] = [];
 
   /** Replaces a script's breakpoints with the current ones, and returns where each was placed. */
-  applyTo(opened: Opened): readonly Placed[] {
+  applyTo(opened: ScriptWithSource): readonly BreakpointResolution[] {
     const { breakpoints } = opened.script.navigator;
     breakpoints.clear();
     return this.all.map((each) => {
@@ -64,20 +64,20 @@ export class Breakpoints<Kind extends Breakpoint = Breakpoint> {
  */
 export function locateBreakpoint(
   { file: name, line: wanted, condition }: Breakpoint,
-  { script, whole }: Opened,
-): Placed {
-  const file = fileNamed(whole, name);
+  { script, expanded }: ScriptWithSource,
+): BreakpointResolution {
+  const file = findSourceFile(expanded, name);
   if (file === undefined) {
     const cause = existsSync(name) ? 'elsewhere' : 'place';
-    return { mistake: `${filesOf(whole)[0]} does not include ${name}`, cause };
+    return { mistake: `${filesOf(expanded)[0]} does not include ${name}`, cause };
   }
   const place = { file, line: wanted };
-  const line = codeLineAt(script, whole, place);
+  const line = codeLineAt(script, expanded, place);
   if (line === undefined)
-    return isSourceFile(file) && lineOf(whole, place) === undefined
+    return isSourceFile(file) && lineOf(expanded, place) === undefined
       ? { mistake: `line ${wanted} of ${file} is not in this script`, cause: 'elsewhere' }
       : { mistake: `${file} has no code at or after line ${wanted}`, cause: 'place' };
-  const mistake = condition === undefined ? undefined : script.mistakeIn(fromText(condition), line);
+  const mistake = condition === undefined ? undefined : script.validateExpression(fromText(condition), line);
   return mistake === undefined ? { line } : { mistake: invalidConditionMessage(mistake), cause: 'condition' };
 }
 

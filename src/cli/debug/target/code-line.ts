@@ -17,7 +17,7 @@ export function filesOf({ origins }: ExpandedScript): readonly string[] {
  * Finds the script's source file that `name` refers to. The name can be any path to the file, or the last segments of
  * one.
  */
-export function fileNamed(whole: ExpandedScript, name: string): string | undefined {
+export function findSourceFile(whole: ExpandedScript, name: string): string | undefined {
   const files = filesOf(whole);
   const path = realPath(name);
   return files.find((file) => realPath(file) === path) ?? files.find((file) => file.endsWith(`/${name}`));
@@ -42,10 +42,10 @@ export function codeLineAt(script: ScriptDebugger, whole: ExpandedScript, place:
     const before = lineOf(whole, { ...place, line: place.line - 1 });
     const after = lineOf(whole, { ...place, line: place.line + 1 });
     const isBetween = before !== undefined && after !== undefined && before < after;
-    return isBetween ? script.codeLineFrom(before + 1) : undefined;
+    return isBetween ? script.nextCodeLine(before + 1) : undefined;
   }
-  let line = script.codeLineFrom(start);
+  let line = script.nextCodeLine(start);
   while (line !== undefined && whole.origins[line - 1]?.file !== place.file)
-    line = script.codeLineFrom(line + 1);
+    line = script.nextCodeLine(line + 1);
   return line;
 }

@@ -1,5 +1,9 @@
 /** Runs a script forward in time slices, yielding to the event loop in between so that the user can interrupt it. */
-import { INTERRUPTED, type Move, type StopReason } from '../../../embedded/scripting/debugger/navigator.ts';
+import {
+  INTERRUPTED,
+  type StepKind,
+  type StopReason,
+} from '../../../embedded/scripting/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 
 /**
@@ -8,7 +12,7 @@ import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script
  */
 export async function moveForward(
   script: ScriptDebugger,
-  goal: Move | number,
+  goal: StepKind | number,
   isInterrupted: () => boolean,
 ): Promise<StopReason | undefined> {
   const slices = script.forward(goal);

@@ -4,11 +4,11 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
-import { type ExpandedScript, mentionedLines } from '../../../embedded/scripting/include/expanded-script.ts';
+import { type ExpandedScript, mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
 import { type DataOptions, fillEngine } from '../../data/source.ts';
 
 export interface Target extends DataOptions {
-  readonly whole: ExpandedScript;
+  readonly expanded: ExpandedScript;
   /** The function to call, if the script is a library. */
   readonly functionName: ByteString | undefined;
   readonly keys: readonly ByteString[];
@@ -26,8 +26,8 @@ export interface OpenedScript {
  * @throws Error with a message for the user, if the script or its data can't be loaded
  */
 export async function openTarget(target: Target, print: (text: string) => void): Promise<OpenedScript> {
-  const { whole, keys, args, functionName } = target;
-  const source = whole.text;
+  const { expanded, keys, args, functionName } = target;
+  const source = expanded.text;
   const engine = await openEngine(target);
   try {
     const called = { source, keys, args, ...(functionName !== undefined && { functionName }) };
@@ -37,7 +37,7 @@ export async function openTarget(target: Target, print: (text: string) => void):
   } catch (thrown) {
     await engine.close();
     if (!(thrown instanceof ErrorReply)) throw thrown;
-    throw new Error([thrown.text, ...mentionedLines(thrown.text, whole)].join('\n'));
+    throw new Error([thrown.text, ...mapErrorLines(thrown.text, expanded)].join('\n'));
   }
 }
 

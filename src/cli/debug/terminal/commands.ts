@@ -1,7 +1,7 @@
 /** The commands of `tidelock debug`. Their names and abbreviations follow gdb and redis-server's Lua debugger. */
 import { fromText } from '../../../base/bytes.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import type { Direction, Move } from '../../../embedded/scripting/debugger/navigator.ts';
+import type { Direction, StepKind } from '../../../embedded/scripting/debugger/navigator.ts';
 import type { ScriptDebugger, ShownResult } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
 import {
@@ -11,24 +11,24 @@ import {
   locateBreakpoint,
   PENDING_MESSAGE,
 } from '../target/breakpoints.ts';
-import { fileNamed } from '../target/code-line.ts';
+import { findSourceFile } from '../target/code-line.ts';
 import type { View } from './view.ts';
 
 /** The debugging session that the commands operate on. */
 export interface Session {
   readonly script: ScriptDebugger;
-  readonly whole: ExpandedScript;
+  readonly expanded: ExpandedScript;
   readonly view: View;
   readonly breakpoints: Breakpoints;
   /** Steps through the script, and shows the new position. */
-  move(move: Move, direction: Direction, times?: number): Promise<void>;
+  move(move: StepKind, direction: Direction, times?: number): Promise<void>;
   /** Jumps to a step number, and shows the new position. */
   goTo(step: number): Promise<void>;
   /**
    * Whether the script was called by a shell command that is being debugged, such as `npm test`. That command resumes
    * after the script has finished.
    */
-  readonly isCalled: boolean;
+  readonly isCalledByProgram: boolean;
   leave(ending: 'quit' | 'detach'): void;
 }
 
@@ -38,7 +38,7 @@ interface DebugCommand {
   readonly parameters?: string;
   readonly help: string;
   /** Whether an empty line repeats this command. */
-  readonly isRepeated?: true;
+  readonly isRepeatable?: true;
   readonly run: (session: Session, text: string) => void | Promise<void>;
 }
 
@@ -46,11 +46,11 @@ interface DebugCommand {
 const CONTEXT_LINES = 5;
 
 const createStepCommand = (
-  move: Move,
+  move: StepKind,
   direction: Direction,
-): Pick<DebugCommand, 'parameters' | 'isRepeated' | 'run'> => ({
+): Pick<DebugCommand, 'parameters' | 'isRepeatable' | 'run'> => ({
   parameters: move === 'into' || move === 'over' ? '[times]' : '',
-  isRepeated: true,
+  isRepeatable: true,
   run: (session, text) => session.move(move, direction, Number.parseInt(text, 10) || 1),
 });
 
@@ -119,7 +119,7 @@ export const COMMANDS: readonly DebugCommand[] = [
     names: ['print', 'p'],
     parameters: '[expression]',
     help: 'show a value, or all variables',
-    run: print,
+    run: printExpression,
   },
   {
     names: ['list', 'l'],
@@ -127,27 +127,27 @@ export const COMMANDS: readonly DebugCommand[] = [
     help: 'show the source around a line',
     run: ({ view, script }, text) => {
       const [line, context = CONTEXT_LINES] = text.split(/\s+/).filter(Boolean).map(Number);
-      const place = view.placeOf(script);
-      view.source(script, { ...place, line: line || place.line }, context);
+      const place = view.locationOf(script);
+      view.printSource(script, { ...place, line: line || place.line }, context);
     },
   },
   {
     names: ['whole', 'w'],
     help: 'show the whole file',
-    run: ({ view, script }) => view.source(script, view.placeOf(script), Number.POSITIVE_INFINITY),
+    run: ({ view, script }) => view.printSource(script, view.locationOf(script), Number.POSITIVE_INFINITY),
   },
   {
     names: ['trace', 't', 'bt', 'where'],
     help: 'show the call stack',
     run: ({ view, script }) => {
-      for (const { name = '(script)', line } of script.functions) view.print(`${name}, ${view.line(line)}`);
+      for (const { name = '(script)', line } of script.stackFrames) view.print(`${name}, ${view.line(line)}`);
     },
   },
   {
     names: ['calls'],
     help: 'list the Redis commands so far, with their step and line',
     run: ({ view, script }) => {
-      for (const call of script.commandsFrom(0)) view.commandAt(call);
+      for (const call of script.commandsFrom(0)) view.printCommandWithStep(call);
     },
   },
   {
@@ -158,7 +158,7 @@ export const COMMANDS: readonly DebugCommand[] = [
       if (text === '') return view.error('usage: wrote <key>');
       const call = script.lastWriteTo(splitArguments(fromText(text))?.[0] ?? fromText(text));
       if (call === undefined) view.print('the script has not written that key yet');
-      else view.commandAt(call);
+      else view.printCommandWithStep(call);
     },
   },
   {
@@ -178,12 +178,16 @@ export const COMMANDS: readonly DebugCommand[] = [
       else view.print(script.command(words));
     },
   },
-  { names: ['help', 'h', '?'], help: 'show this list', run: ({ view }) => help((line) => view.print(line)) },
+  {
+    names: ['help', 'h', '?'],
+    help: 'show this list',
+    run: ({ view }) => printHelp((line) => view.print(line)),
+  },
   {
     names: ['detach'],
     help: 'stop debugging, and let your program run to its end',
     run: (session) => {
-      if (session.isCalled) session.leave('detach');
+      if (session.isCalledByProgram) session.leave('detach');
       else session.view.error('"detach" only works when you debug a command, such as npm test: use "quit"');
     },
   },
@@ -203,7 +207,7 @@ export function findCommand(name: string): DebugCommand | undefined {
 
 const HELP_WIDTH = 38;
 
-function help(print: (line: string) => void): void {
+function printHelp(print: (line: string) => void): void {
   for (const { names, parameters = '', help: text } of COMMANDS)
     print(`${`${names.join(', ')} ${parameters}`.trimEnd().padEnd(HELP_WIDTH)}  ${text}`);
   print('An empty line repeats the last stepping command.');
@@ -220,9 +224,9 @@ async function goTo(session: Session, text: string): Promise<void> {
   else session.view.error('usage: goto <step>, as in "goto 12"');
 }
 
-function print({ script, view }: Session, text: string): void {
+function printExpression({ script, view }: Session, text: string): void {
   if (text !== '') {
-    showResult(view, script.look(fromText(text)));
+    showResult(view, script.inspect(fromText(text)));
     return;
   }
   const variables = script.variablesOf();
@@ -230,11 +234,12 @@ function print({ script, view }: Session, text: string): void {
   if (variables.length === 0) view.print('no variables here');
 }
 
-const BREAKPOINT = /^(-)?(?:(\S+):)?(\d+)(?:\s+if\s+(.+))?$/s;
+const BREAKPOINT_PATTERN = /^(-)?(?:(\S+):)?(\d+)(?:\s+if\s+(.+))?$/s;
 
 function changeBreakpoints(session: Session, text: string): void {
   const { view, breakpoints } = session;
-  const [, minus, file = view.placeOf(session.script).file, given, condition] = BREAKPOINT.exec(text) ?? [];
+  const [, minus, file = view.locationOf(session.script).file, given, condition] =
+    BREAKPOINT_PATTERN.exec(text) ?? [];
   if (text !== '' && given === undefined)
     view.error('usage: "break 12", "break 12 if n > 3", or "break -12" to remove it');
   else if (Number(given) === 0) breakpoints.all = [];
@@ -244,7 +249,7 @@ function changeBreakpoints(session: Session, text: string): void {
   }
   for (const [i, placed] of breakpoints.applyTo(session).entries()) {
     const { file, line, condition } = breakpoints.all[i] as Breakpoint;
-    if ('line' in placed) view.breakpoint(placed.line, condition);
+    if ('line' in placed) view.printBreakpoint(placed.line, condition);
     else
       view.print(
         fromText(`  #${file}:${line}, ${placed.cause === 'elsewhere' ? PENDING_MESSAGE : placed.mistake}`),
@@ -257,7 +262,7 @@ function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boole
   const { breakpoints } = session;
   const placed = locateBreakpoint(isRemoved ? { ...wanted, condition: undefined } : wanted, session);
   if ('mistake' in placed)
-    return session.isCalled && placed.cause === 'elsewhere'
+    return session.isCalledByProgram && placed.cause === 'elsewhere'
       ? changePendingBreakpoint(session, wanted, isRemoved)
       : placed.mistake;
   const others = breakpoints.all.filter((each) => {
@@ -272,11 +277,11 @@ function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boole
 
 /** Sets or removes a breakpoint in a script that the debugged command hasn't called yet. */
 function changePendingBreakpoint(
-  { breakpoints, whole }: Session,
+  { breakpoints, expanded }: Session,
   given: Breakpoint,
   isRemoved: boolean,
 ): string | undefined {
-  const wanted = { ...given, file: fileNamed(whole, given.file) ?? given.file };
+  const wanted = { ...given, file: findSourceFile(expanded, given.file) ?? given.file };
   const mistake = checkPendingBreakpoint(wanted);
   if (mistake !== undefined) return mistake;
   const others = breakpoints.all.filter(({ file, line }) => file !== wanted.file || line !== wanted.line);
@@ -287,9 +292,9 @@ function changePendingBreakpoint(
 function watch({ script, view }: Session, text: string): void {
   const { navigator } = script;
   const key = /^key\s+(.+)$/s.exec(text)?.[1];
-  const mistake = key === undefined && text !== '' ? script.mistakeIn(fromText(text)) : undefined;
+  const mistake = key === undefined && text !== '' ? script.validateExpression(fromText(text)) : undefined;
   if (mistake !== undefined) view.error(`cannot watch this expression: ${mistake}`);
   else if (key !== undefined) navigator.watches.addKey(splitArguments(fromText(key))?.[0] ?? fromText(key));
-  else if (text !== '') navigator.watches.add(fromText(text), navigator.functionAt(0));
+  else if (text !== '') navigator.watches.add(fromText(text), navigator.frameIdAt(0));
   for (const each of navigator.watches.texts) view.print(`watching ${each}`);
 }

@@ -15,7 +15,7 @@ export class LineReader {
   readonly isTerminal: boolean;
   readonly #input: NodeJS.ReadStream;
   readonly #lines: Interface;
-  readonly #next: AsyncIterator<string>;
+  readonly #lineIterator: AsyncIterator<string>;
   keyHandler: KeyHandler | undefined;
 
   constructor(input: NodeJS.ReadStream, output: NodeJS.WriteStream) {
@@ -33,19 +33,19 @@ export class LineReader {
     this.#lines.on('SIGINT', () => {
       if (this.keyHandler?.interrupt() !== true) this.#lines.close();
     });
-    this.#next = this.#lines[Symbol.asyncIterator]();
+    this.#lineIterator = this.#lines[Symbol.asyncIterator]();
   }
 
   /** Prompts for a line. Resolves to undefined at the end of the input. */
   async next(): Promise<string | undefined> {
     this.#setRawMode(true);
     this.#lines.prompt();
-    const { value, done } = await this.#next.next();
+    const { value, done } = await this.#lineIterator.next();
     return done === true ? undefined : value;
   }
 
   /** Releases the terminal until the next prompt, so that Ctrl-C reaches every process running in it. */
-  rest(): void {
+  releaseTerminal(): void {
     this.#lines.pause();
     this.#setRawMode(false);
   }

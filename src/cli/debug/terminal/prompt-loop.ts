@@ -3,7 +3,7 @@ import { fromText } from '../../../base/bytes.ts';
 import {
   type Direction,
   INTERRUPTED,
-  type Move,
+  type StepKind,
   type StopReason,
 } from '../../../embedded/scripting/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
@@ -18,7 +18,7 @@ import type { View } from './view.ts';
 const STEPS_PER_INTERRUPT_CHECK = 64;
 
 /** Why a session ended: a debugger command, or the end of the input. */
-export type Ending = 'quit' | 'go on' | 'detach' | 'end of input';
+export type SessionEndReason = 'quit' | 'go on' | 'detach' | 'end of input';
 
 interface SessionOptions {
   readonly breakpoints?: Breakpoints;
@@ -33,10 +33,10 @@ export class PromptSession implements Session, KeyHandler {
   readonly script: ScriptDebugger;
   readonly view: View;
   readonly breakpoints: Breakpoints;
-  readonly isCalled: boolean;
+  readonly isCalledByProgram: boolean;
   /** The last stepping command, which an empty line repeats. */
-  #repeated = '';
-  #ending: Ending | undefined;
+  #lastStepCommand = '';
+  #endReason: SessionEndReason | undefined;
   #isMoving = false;
   #isInterrupted = false;
 
@@ -48,27 +48,27 @@ export class PromptSession implements Session, KeyHandler {
     this.script = script;
     this.view = view;
     this.breakpoints = breakpoints;
-    this.isCalled = isCalled;
+    this.isCalledByProgram = isCalled;
   }
 
-  get whole(): ExpandedScript {
+  get expanded(): ExpandedScript {
     return this.view.whole;
   }
 
   /** Shows the script's position, then runs the user's commands until the session ends. */
-  async run(lines: LineReader, reason?: StopReason): Promise<Ending> {
+  async run(lines: LineReader, reason?: StopReason): Promise<SessionEndReason> {
     lines.keyHandler = this;
-    this.view.stop(this.script, reason?.text);
-    while (this.#ending === undefined) {
+    this.view.printStop(this.script, reason?.text);
+    while (this.#endReason === undefined) {
       const line = await lines.next();
       if (line === undefined) return 'end of input';
       await this.#handle(line.trim());
     }
-    return this.#ending;
+    return this.#endReason;
   }
 
-  leave(ending: Ending): void {
-    this.#ending = ending;
+  leave(ending: SessionEndReason): void {
+    this.#endReason = ending;
   }
 
   /** Handles Ctrl-C. Returns whether the script was running. */
@@ -78,9 +78,9 @@ export class PromptSession implements Session, KeyHandler {
   }
 
   /** Steps `times` times, or until the script pauses for another reason, and shows the new position. */
-  async move(move: Move, direction: Direction, times = 1): Promise<void> {
+  async move(move: StepKind, direction: Direction, times = 1): Promise<void> {
     const { script, view } = this;
-    if (this.isCalled && direction === 'forward' && script.reply !== undefined) {
+    if (this.isCalledByProgram && direction === 'forward' && script.reply !== undefined) {
       this.leave('go on');
       return;
     }
@@ -98,8 +98,8 @@ export class PromptSession implements Session, KeyHandler {
       if (this.#isInterrupted) reason ??= INTERRUPTED;
     }
     this.#isMoving = false;
-    if (direction === 'forward') view.commands(script.commandsFrom(before));
-    view.stop(script, reason?.text);
+    if (direction === 'forward') view.printCommands(script.commandsFrom(before));
+    view.printStop(script, reason?.text);
   }
 
   async goTo(step: number): Promise<void> {
@@ -110,11 +110,11 @@ export class PromptSession implements Session, KeyHandler {
     if (step > script.step) reason = await moveForward(script, step, () => this.#isInterrupted);
     else script.goTo(step);
     this.#isMoving = false;
-    view.stop(script, reason?.text);
+    view.printStop(script, reason?.text);
   }
 
   async #handle(line: string): Promise<void> {
-    const text = line === '' ? this.#repeated : line;
+    const text = line === '' ? this.#lastStepCommand : line;
     const [, name = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text) ?? [];
     if (name === '') return;
     const command = findCommand(name);
@@ -122,7 +122,7 @@ export class PromptSession implements Session, KeyHandler {
       this.view.error(`unknown command ${fromText(name)}: type "help" for a list`);
       return;
     }
-    if (command.isRepeated === true) this.#repeated = text;
+    if (command.isRepeatable === true) this.#lastStepCommand = text;
     await command.run(this, rest);
   }
 

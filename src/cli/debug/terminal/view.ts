@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import type { ScriptCaller } from '../../../base/debug/script-caller.ts';
-import { unversioned } from '../../../base/library-version.ts';
+import { stripVersionSuffix } from '../../../base/library-version.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
@@ -19,7 +19,7 @@ import type {
 import {
   type ExpandedScript,
   formatLine,
-  mentionedLines,
+  mapErrorLines,
   type Origin,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
@@ -28,7 +28,7 @@ import { formatReply } from '../../../embedded/wire/reply-text.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT_LINES = 2;
-const NUMBER_WIDTH = 4;
+const LINE_NUMBER_WIDTH = 4;
 const DEFAULT_WIDTH = 120;
 /** The maximum number of commands, and of variables, to show when the script pauses. */
 const MAX_ITEMS = 10;
@@ -47,10 +47,10 @@ export class View {
   readonly #output: Output;
   readonly #hasColours: boolean;
   /** A hint to print when the script has finished. */
-  readonly #advice: string;
+  readonly #finishedHint: string;
 
   constructor(whole: ExpandedScript, output: Output, advice = '') {
-    this.#advice = advice;
+    this.#finishedHint = advice;
     this.whole = whole;
     this.#lines = whole.text.replace(/\r?\n$/, '').split(/\r?\n/);
     this.#output = output;
@@ -58,7 +58,7 @@ export class View {
   }
 
   /** Returns the source location at which the script is paused, or its last line if it has finished. */
-  placeOf({ line = this.#lines.length }: ScriptDebugger): Origin {
+  locationOf({ line = this.#lines.length }: ScriptDebugger): Origin {
     return originOf(this.whole, line);
   }
 
@@ -73,66 +73,66 @@ export class View {
   }
 
   /** Prints the keys and arguments that the debugged command called the script with. */
-  called(call: CalledWith): void {
+  printCall(call: CallSummary): void {
     for (const line of describeCall(call).split('\n')) this.print(this.#truncate(line), 'reason');
   }
 
   /** Prints the script's output from redis.debug or redis.log. */
-  printed(text: string): void {
+  printScriptOutput(text: string): void {
     this.print(text, 'reason');
   }
 
   /** Prints where the script is paused, or its reply if it has finished. */
-  stop(script: ScriptDebugger, reason: string | undefined): void {
+  printStop(script: ScriptDebugger, reason: string | undefined): void {
     const { line, reply } = script;
     if (reason !== undefined) this.print(`Stopped: ${reason}`, 'reason');
     if (line === undefined) {
-      if (reply !== undefined) this.reply(reply);
+      if (reply !== undefined) this.printReply(reply);
       return;
     }
-    const name = script.functions[0]?.name;
-    const place = this.placeOf(script);
+    const name = script.stackFrames[0]?.name;
+    const place = this.locationOf(script);
     const where = `${place.file}:${place.line}${name === undefined ? '' : ` in ${name}`}, step ${script.step}`;
     this.print(fromText(where), 'quiet');
-    this.source(script, place, CONTEXT_LINES);
+    this.printSource(script, place, CONTEXT_LINES);
     this.#printLastItems(
       script.variablesOf().filter(({ text }) => !text.startsWith('"function@')),
       'print',
-      (variable) => this.variable(variable),
+      (variable) => this.printVariable(variable),
     );
   }
 
-  reply(reply: Reply): void {
+  printReply(reply: Reply): void {
     this.print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
     const isError = reply instanceof ErrorReply;
     if (isError)
-      for (const line of mentionedLines(reply.text, this.whole)) this.print(fromText(line), 'quiet');
+      for (const line of mapErrorLines(reply.text, this.whole)) this.print(fromText(line), 'quiet');
     const back = isError ? 'Type "back" to inspect the last line that ran. ' : '';
-    if (back + this.#advice !== '') this.print(`${back}${this.#advice}`.trimEnd(), 'quiet');
+    if (back + this.#finishedHint !== '') this.print(`${back}${this.#finishedHint}`.trimEnd(), 'quiet');
   }
 
   /**
    * Prints `context` lines on each side of a source line, with an arrow at the current line and `#` at each breakpoint.
    */
-  source(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
+  printSource(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
     const own = this.#lines.flatMap((source, i) => {
       const origin = originOf(this.whole, i + 1);
       // Skip a blank line of the script if the script line after it maps to the same line number in the source, or that
       // number would be listed twice. This happens before a fragment that starts on its file's first line.
       const isDouble = source.trim() === '' && this.whole.origins[i + 1]?.line === origin.line;
-      return origin.file === file && !isDouble ? [{ line: origin.line, source, inScript: i + 1 }] : [];
+      return origin.file === file && !isDouble ? [{ line: origin.line, source, scriptLine: i + 1 }] : [];
     });
     const all = [...own, ...findFragmentLines(file, new Set(own.map(({ line }) => line)))];
-    for (const { line, source, inScript } of all.sort((a, b) => a.line - b.line)) {
+    for (const { line, source, scriptLine } of all.sort((a, b) => a.line - b.line)) {
       if (Math.abs(line - around) > context) continue;
-      const isCurrent = inScript === script.line;
-      const mark = script.navigator.breakpoints.has(inScript) ? '#' : ' ';
-      const text = `${isCurrent ? '->' : '  '}${mark}${`${line}`.padEnd(NUMBER_WIDTH)}${source}`;
+      const isCurrent = scriptLine === script.line;
+      const mark = script.navigator.breakpoints.has(scriptLine) ? '#' : ' ';
+      const text = `${isCurrent ? '->' : '  '}${mark}${`${line}`.padEnd(LINE_NUMBER_WIDTH)}${source}`;
       this.print(text.trimEnd(), isCurrent ? 'current' : 'quiet');
     }
   }
 
-  commands(commands: readonly ShownCommand[]): void {
+  printCommands(commands: readonly ShownCommand[]): void {
     this.#printLastItems(commands, 'calls', (command) => this.command(command));
   }
 
@@ -141,7 +141,7 @@ export class View {
   }
 
   /** Prints a Redis command and its reply, with the step and line that called it. */
-  commandAt({ words, reply, step, line }: ShownCommand): void {
+  printCommandWithStep({ words, reply, step, line }: ShownCommand): void {
     this.print(this.#truncate(`step ${step}, ${this.line(line)}: ${words} => ${reply}`));
   }
 
@@ -150,13 +150,13 @@ export class View {
     return fromText(formatLine(this.whole, line));
   }
 
-  breakpoint(line: number, condition: string | undefined): void {
+  printBreakpoint(line: number, condition: string | undefined): void {
     const place = this.line(line).replace(/^line /, '');
     const when = condition === undefined ? '' : fromText(`if ${condition}: `);
-    this.print(`  #${place.padEnd(NUMBER_WIDTH - 1)} ${when}${this.#lines[line - 1]}`);
+    this.print(`  #${place.padEnd(LINE_NUMBER_WIDTH - 1)} ${when}${this.#lines[line - 1]}`);
   }
 
-  variable({ name, text }: ShownVariable): void {
+  printVariable({ name, text }: ShownVariable): void {
     this.print(this.#truncate(`${name} = ${text}`));
   }
 
@@ -191,7 +191,7 @@ function findFragmentLines(file: string, known: ReadonlySet<number>): readonly L
     const lines = rows
       .split('\n')
       .slice(0, -1)
-      .map((source, i) => ({ line: first + i, source, inScript: 0 }));
+      .map((source, i) => ({ line: first + i, source, scriptLine: 0 }));
     const isOwn = known.has(first - 1) || known.has(first + lines.length);
     return isOwn ? lines.filter(({ line }) => !known.has(line)) : [];
   });
@@ -202,15 +202,15 @@ interface ListedLine {
   readonly line: number;
   readonly source: string;
   /** The line number in the assembled script, or 0 if the line isn't part of it. */
-  readonly inScript: number;
+  readonly scriptLine: number;
 }
 
-type CalledWith = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller'>;
+type CallSummary = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller'>;
 
 /** Describes a script call with its keys and arguments. A second line names its caller, if that is known. */
-export function describeCall({ kind, name, keys, args, caller }: CalledWith): string {
+export function describeCall({ kind, name, keys, args, caller }: CallSummary): string {
   const list = (words: readonly ByteString[]): string => words.map(quoteArgument).join(' ') || 'none';
-  const what = kind === 'function' ? `the function ${unversioned(name) ?? name}` : 'this script';
+  const what = kind === 'function' ? `the function ${stripVersionSuffix(name) ?? name}` : 'this script';
   const from = describeCaller(caller);
   return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;
 }

@@ -39,7 +39,7 @@ export function jobEnvironment(id: string): Readonly<Record<string, string>> {
 }
 
 /** Returns the session of this process, or 0 if it is unknown. */
-export function ownSession(): number {
+export function currentSessionId(): number {
   return readProcess('self')?.session ?? 0;
 }
 
@@ -47,7 +47,7 @@ export class Job {
   readonly identity: JobIdentity;
   readonly #command: string | undefined;
   /** The members that the last search found. They remain members when their parent exits. */
-  #known: ReadonlySet<string> = new Set();
+  #lastSeenProcesses: ReadonlySet<string> = new Set();
 
   constructor(identity: JobIdentity) {
     this.identity = identity;
@@ -56,9 +56,9 @@ export class Job {
 
   /** Returns the IDs of the running processes. A negative ID is a process group. */
   pids(): readonly number[] {
-    const pids = this.#search();
+    const pids = this.#findPids();
     // A search misses a process that is forked meanwhile by a parent that then exits, so confirm an empty result.
-    return pids.length > 0 ? pids : this.#search();
+    return pids.length > 0 ? pids : this.#findPids();
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -75,7 +75,7 @@ export class Job {
   kill(): void {
     const killed = new Set<number>();
     for (let round = 0; round < MAX_KILL_ROUNDS; round++) {
-      const pids = this.#search({ crossesSessions: true }).filter((pid) => !killed.has(pid));
+      const pids = this.#findPids({ crossesSessions: true }).filter((pid) => !killed.has(pid));
       if (pids.length === 0 && round > 0) return;
       for (const pid of pids) {
         sendSignal(pid, 'SIGKILL');
@@ -85,18 +85,18 @@ export class Job {
   }
 
   /** Resolves when all processes have exited. */
-  async exited(): Promise<void> {
+  async waitForExit(): Promise<void> {
     while (this.pids().length > 0) await sleep(POLL_MS);
   }
 
-  #search({ crossesSessions = false } = {}): readonly number[] {
+  #findPids({ crossesSessions = false } = {}): readonly number[] {
     const all = listProcesses();
-    if (all === undefined) return this.#searchWithoutProc();
+    if (all === undefined) return this.#findPidsWithoutProc();
     const { id, pid, session } = this.identity;
     const isInSession = (entry: ProcessEntry) => session === undefined || entry.session === session;
     const ownsSession = pid !== undefined && session === pid;
     const isMarked = (entry: ProcessEntry) =>
-      ownsSession || this.#known.has(entry.key) || readProc(`${entry.pid}/environ`).includes(id);
+      ownsSession || this.#lastSeenProcesses.has(entry.key) || readProc(`${entry.pid}/environ`).includes(id);
     const members = new Set(
       all.filter((entry) => entry.key === this.#command || (isInSession(entry) && isMarked(entry))),
     );
@@ -104,12 +104,12 @@ export class Job {
     for (const member of members)
       for (const entry of all)
         if (entry.parent === member.pid && (crossesSessions || isInSession(entry))) members.add(entry);
-    this.#known = new Set([...members].map(({ key }) => key));
+    this.#lastSeenProcesses = new Set([...members].map(({ key }) => key));
     return [...members].map((entry) => entry.pid);
   }
 
   /** Without /proc, the job is the command's process group if it has its own, and otherwise just the command. */
-  #searchWithoutProc(): readonly number[] {
+  #findPidsWithoutProc(): readonly number[] {
     const { pid, session } = this.identity;
     if (pid === undefined) return [];
     // Node doesn't reap the orphans that process 1 inherits, so their group would exist forever.

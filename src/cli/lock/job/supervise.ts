@@ -9,16 +9,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lock } from '../../../locks/redlock/lock.ts';
 import { forwardSignals, onSignals } from '../../terminal/signal.ts';
 import { startCommand } from '../../terminal/start-command.ts';
-import { Job, jobEnvironment, ownSession } from './job.ts';
-import { ownCommand, type Watchdog } from './watchdog.ts';
+import { currentSessionId, Job, jobEnvironment } from './job.ts';
+import { selfCommandLine, type Watchdog } from './watchdog.ts';
 import { callAfter } from './watchdog-process.ts';
 
-export interface Supervision {
+export interface SupervisionOptions {
   readonly lock: Lock;
   readonly ttlMs: number;
   readonly watchdog: Watchdog;
   readonly maxHoldMs: number | undefined;
-  readonly leavesBackground: boolean;
+  readonly leavesBackgroundRunning: boolean;
   /** Called if the command has exited, but the job is still running a second later. */
   readonly onBackground: (pids: readonly number[]) => void;
 }
@@ -43,7 +43,10 @@ const USER_SIGNALS: readonly NodeJS.Signals[] = process.platform === 'win32' ? [
  * Resolves to the command's exit code, once the job has exited.
  * @throws JobStopped, CommandNotStarted, or LockLost if the lock expired before the command could start
  */
-export async function supervise(commandLine: readonly string[], supervision: Supervision): Promise<number> {
+export async function supervise(
+  commandLine: readonly string[],
+  supervision: SupervisionOptions,
+): Promise<number> {
   const { lock, watchdog, maxHoldMs } = supervision;
   const subject = `the lock on ${lock.resources.join(', ')}`;
   const done = new AbortController();
@@ -54,7 +57,7 @@ export async function supervise(commandLine: readonly string[], supervision: Sup
   };
   const onLoss = (): void => {
     // The watchdog's timers may be late if the machine has slept.
-    if (lock.error?.reason === 'expired') reportLease(supervision);
+    if (lock.error?.reason === 'expired') sendLeaseToWatchdog(supervision);
     stop(lock.error?.message ?? `${subject} was lost`);
   };
   lock.ensureValid();
@@ -78,8 +81,8 @@ export async function supervise(commandLine: readonly string[], supervision: Sup
   }
 }
 
-async function runJob(commandLine: readonly string[], supervision: Supervision): Promise<number> {
-  const { lock, watchdog, leavesBackground, onBackground } = supervision;
+async function runJob(commandLine: readonly string[], supervision: SupervisionOptions): Promise<number> {
+  const { lock, watchdog, leavesBackgroundRunning, onBackground } = supervision;
   const id = randomUUID();
   // The ID is enough to find the command, in case this process is killed before it can report the process ID.
   watchdog.send({ kind: 'job', identity: { id } });
@@ -90,7 +93,7 @@ async function runJob(commandLine: readonly string[], supervision: Supervision):
   const stopUserSignals = onSignals(USER_SIGNALS, (signal) => command?.kill(signal));
   const { child, exited } =
     process.platform === 'win32'
-      ? startCommand([...ownCommand('lock-launcher'), ...commandLine], environment, {
+      ? startCommand([...selfCommandLine('lock-launcher'), ...commandLine], environment, {
           stdio: 'inherit',
           shell: true,
         })
@@ -98,14 +101,14 @@ async function runJob(commandLine: readonly string[], supervision: Supervision):
   command = child;
   const { pid } = child;
   if (pid === undefined) return exited;
-  const job = new Job({ id, pid, session: detached ? pid : ownSession() });
+  const job = new Job({ id, pid, session: detached ? pid : currentSessionId() });
   watchdog.send({ kind: 'job', identity: job.identity });
   void watchdog.exited.then((outcome) => outcome === 'died' && job.kill());
   const stopForwarding = forwardSignals(child, (signal) => job.signal(signal), !detached);
   const code = await exited;
-  if (!leavesBackground) {
+  if (!leavesBackgroundRunning) {
     const timer = setTimeout(() => onBackground(job.pids()), REPORT_BACKGROUND_AFTER_MS);
-    await job.exited();
+    await job.waitForExit();
     clearTimeout(timer);
   }
   stopForwarding();
@@ -114,10 +117,10 @@ async function runJob(commandLine: readonly string[], supervision: Supervision):
 }
 
 /** Renews the lock until it is lost or `signal` aborts. */
-async function renew(supervision: Supervision, signal: AbortSignal): Promise<void> {
+async function renew(supervision: SupervisionOptions, signal: AbortSignal): Promise<void> {
   const { lock, ttlMs } = supervision;
   while (lock.isHeld && !signal.aborted) {
-    reportLease(supervision);
+    sendLeaseToWatchdog(supervision);
     // After a failure, try again. The lock's signal reports a loss, and the watchdog enforces the deadline.
     await sleep(Math.min(ttlMs * RENEW_AFTER_FRACTION, MAX_RENEWAL_INTERVAL_MS), undefined, { signal })
       .then(() => lock.extend({ signal }))
@@ -125,7 +128,7 @@ async function renew(supervision: Supervision, signal: AbortSignal): Promise<voi
   }
 }
 
-function reportLease({ lock, ttlMs, watchdog }: Supervision): void {
+function sendLeaseToWatchdog({ lock, ttlMs, watchdog }: SupervisionOptions): void {
   const sentAtMs = Date.now();
   const { remainingMs } = lock;
   watchdog.send({

@@ -16,7 +16,7 @@ export type WatchdogMessage =
   | { readonly kind: 'finish' };
 
 /** The watchdog's exit code if it has stopped the job. */
-export const HAS_STOPPED_JOB = 70;
+export const EXIT_STOPPED_JOB = 70;
 
 const KILL_AFTER_MS = 5_000;
 /** Timers don't count the time that the machine sleeps, so the wall clock is read at least this often. */
@@ -35,8 +35,8 @@ export function runWatchdog(): void {
     setTimeout(() => job?.kill(), KILL_AFTER_MS);
   };
   const finish = async (): Promise<void> => {
-    if (isStopping) await job?.exited();
-    process.exit(isStopping ? HAS_STOPPED_JOB : 0);
+    if (isStopping) await job?.waitForExit();
+    process.exit(isStopping ? EXIT_STOPPED_JOB : 0);
   };
   const kill = (): void => {
     stop();
@@ -54,7 +54,7 @@ export function runWatchdog(): void {
   });
   process.on('disconnect', () => {
     job?.kill();
-    process.exitCode = HAS_STOPPED_JOB;
+    process.exitCode = EXIT_STOPPED_JOB;
     for (const cancel of cancels) cancel();
     // On Windows, killing is asynchronous.
     setTimeout(() => process.exit(), CHECK_EVERY_MS);

@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header } from '../state/message.ts';
 import { claimedSlots, isClaimed, type SlotClaim } from '../state/slot-set.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 interface Claim {
   readonly slots: SlotClaim;
@@ -14,14 +14,14 @@ interface Claim {
  * Assigns a master the slots that it claims, unless their current owner has the same or a newer epoch. If this node or
  * its master loses its last slot that way, this node becomes a replica of the claimant.
  */
-export function applyClaim(step: Step, claimant: Member, claim: Claim): void {
+export function applyClaim(step: ClusterStep, claimant: Member, claim: Claim): void {
   const { state } = step;
   if (claimant === state.myself) return;
-  const predecessor = predecessorOf(state, claimant, claim);
+  const predecessor = findReplacedMaster(state, claimant, claim);
   if (predecessor !== undefined) {
     const wasMine = predecessor === state.myMaster;
     state.transferSlots(predecessor, claimant);
-    if (wasMine) follow(step, claimant);
+    if (wasMine) becomeReplicaOf(step, claimant);
     return;
   }
   const myMaster = state.myMaster;
@@ -41,14 +41,14 @@ export function applyClaim(step: Step, claimant: Member, claim: Claim): void {
   for (const slot of claimedSlots(claimant.slots.claim()))
     if (!isClaimed(claim.slots, slot)) state.unclaimed.add(slot);
   const mayFollow = state.settings.allowsReplicaMigration || claimant.slots.size === taken;
-  if (hadSlots && taken > 0 && myMaster.slots.size === 0 && mayFollow) follow(step, claimant);
+  if (hadSlots && taken > 0 && myMaster.slots.size === 0 && mayFollow) becomeReplicaOf(step, claimant);
   else step.lostSlots.push(...lost);
 }
 
 /**
  * Returns the master that the claimant replaces, if the claim is for exactly that master's slots, as after a failover.
  */
-function predecessorOf(
+function findReplacedMaster(
   { owners, importing }: ClusterState,
   claimant: Member,
   { slots, configEpoch }: Claim,
@@ -63,7 +63,7 @@ function predecessorOf(
 }
 
 /** Makes this node a replica of another one. */
-export function follow(step: Step, master: Member): void {
+export function becomeReplicaOf(step: ClusterStep, master: Member): void {
   const { state } = step;
   state.migrating.clear();
   state.importing.clear();
@@ -73,7 +73,7 @@ export function follow(step: Step, master: Member): void {
 }
 
 /** If a node claims slots with an outdated epoch, sends it an UPDATE that names their current owner. */
-export function sendUpdateIfOutdated(step: Step, header: Header): void {
+export function sendUpdateIfOutdated(step: ClusterStep, header: Header): void {
   const { state } = step;
   for (const slot of claimedSlots(header.slots)) {
     const owner = state.owners.of(slot);
@@ -90,7 +90,7 @@ export function sendUpdateIfOutdated(step: Step, header: Header): void {
 }
 
 /** Resolves a config epoch collision between two masters: the one with the smaller ID takes a new epoch. */
-export function resolveEpochCollision(step: Step, other: Member): void {
+export function resolveEpochCollision(step: ClusterStep, other: Member): void {
   const { state } = step;
   const { myself } = state;
   if (!isMaster(myself) || !isMaster(other) || other.id <= myself.id) return;
@@ -103,7 +103,7 @@ export function resolveEpochCollision(step: Step, other: Member): void {
  * Takes a new config epoch without an election, unless this node already has the highest. Returns whether the epoch
  * changed.
  */
-export function bumpConfigEpoch(step: Step): boolean {
+export function bumpConfigEpoch(step: ClusterStep): boolean {
   const { state } = step;
   const newest = Math.max(
     state.currentEpoch,

@@ -1,7 +1,7 @@
 /** Runs the election in which a replica becomes master, after its master has failed or after CLUSTER FAILOVER. */
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 /**
  * Before an election, a replica waits this long plus a random delay of up to the same length, so that the other nodes
@@ -21,7 +21,7 @@ const RETRY_AFTER_TIMEOUTS = 2;
 const REPLICATION_PING_MS = 10_000;
 
 /** Advances a replica's election. Called on every tick. */
-export function runElection(step: Step): void {
+export function runElection(step: ClusterStep): void {
   const { state, nowMs } = step;
   const { election, settings, manualFailover } = state;
   const isManual = manualFailover?.mayStart === true;
@@ -37,21 +37,21 @@ export function runElection(step: Step): void {
   if (!election.hasAsked) askForVotes(step, isManual);
   else if (election.votes.size >= state.quorum) {
     state.myself.configEpoch = Math.max(state.myself.configEpoch, election.epoch);
-    takeOver(step);
+    promoteToMaster(step);
   }
 }
 
-function mayRunForElection({ state, data }: Step, isManual: boolean): boolean {
+function mayRunForElection({ state, data }: ClusterStep, isManual: boolean): boolean {
   const { master, noFailover } = state.myself;
   if (master === undefined || master.slots.size === 0) return false;
   if (isManual) return true;
   if (master.health !== 'failed' || noFailover) return false;
   const { nodeTimeoutMs, replicaValidityFactor } = state.settings;
-  const ageMs = Math.max(0, data.ageMs - nodeTimeoutMs);
+  const ageMs = Math.max(0, data.dataAgeMs - nodeTimeoutMs);
   return replicaValidityFactor === 0 || ageMs <= REPLICATION_PING_MS + nodeTimeoutMs * replicaValidityFactor;
 }
 
-function scheduleElection(step: Step, isManual: boolean): void {
+function scheduleElection(step: ClusterStep, isManual: boolean): void {
   const { state, nowMs } = step;
   const rank = isManual ? 0 : rankOf(state, step.data.offset);
   const minMs = Math.min(MAX_DELAY_MS, state.settings.nodeTimeoutMs / 2);
@@ -66,7 +66,7 @@ function rankDelayMs({ settings }: ClusterState): number {
 }
 
 /** Postpones the election if another replica turns out to have newer data. */
-function postponeIfOutranked({ state, data }: Step): void {
+function postponeIfOutranked({ state, data }: ClusterStep): void {
   const { election } = state;
   const rank = rankOf(state, data.offset);
   if (rank <= election.rank) return;
@@ -81,7 +81,7 @@ function rankOf(state: ClusterState, offset: number): number {
   return siblings.filter((other) => other !== myself && !other.noFailover && other.offset > offset).length;
 }
 
-function askForVotes(step: Step, isForced: boolean): void {
+function askForVotes(step: ClusterStep, isForced: boolean): void {
   const { state } = step;
   state.currentEpoch++;
   state.election.epoch = state.currentEpoch;
@@ -90,7 +90,7 @@ function askForVotes(step: Step, isForced: boolean): void {
 }
 
 /** Promotes this node to master, takes over its former master's slots, and announces that. */
-export function takeOver(step: Step): void {
+export function promoteToMaster(step: ClusterStep): void {
   const { state } = step;
   const { myself } = state;
   const former = myself.master as Member;

@@ -4,7 +4,7 @@
  */
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Gossip } from '../state/message.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 /** A failure report stays valid for this many node timeouts. */
 const REPORT_VALIDITY_TIMEOUTS = 2;
@@ -14,7 +14,11 @@ const REPORT_VALIDITY_TIMEOUTS = 2;
 const FAIL_UNDO_TIMEOUTS = 2;
 
 /** Processes another node's gossip. `sender` is undefined for a node that is asking to join. */
-export function readGossip(step: Step, sender: Member | undefined, gossip: readonly Gossip[]): void {
+export function processGossip(
+  step: ClusterStep,
+  sender: Member | undefined,
+  gossip: readonly Gossip[],
+): void {
   const { state, nowMs } = step;
   for (const entry of gossip) {
     const member = state.members.get(entry.id);
@@ -33,7 +37,7 @@ export function readGossip(step: Step, sender: Member | undefined, gossip: reado
 }
 
 /** Adds a node learned through gossip, unless CLUSTER FORGET has recently removed it. */
-function addGossipedNode(step: Step, { id, address, hasNoAddress }: Gossip): void {
+function addGossipedNode(step: ClusterStep, { id, address, hasNoAddress }: Gossip): void {
   const { state, nowMs } = step;
   const forgottenUntilMs = state.forgotten.get(id) ?? 0;
   if (hasNoAddress || forgottenUntilMs > nowMs) return;
@@ -42,7 +46,7 @@ function addGossipedNode(step: Step, { id, address, hasNoAddress }: Gossip): voi
 }
 
 function recordFailureReport(
-  step: Step,
+  step: ClusterStep,
   reporter: Member,
   { member, fails }: { readonly member: Member; readonly fails: boolean },
 ): void {
@@ -55,14 +59,14 @@ function recordFailureReport(
 }
 
 /** Drops expired failure reports, and returns how many remain. */
-export function countReports({ state, nowMs }: Step, member: Member): number {
+export function countReports({ state, nowMs }: ClusterStep, member: Member): number {
   const oldestMs = nowMs - state.settings.nodeTimeoutMs * REPORT_VALIDITY_TIMEOUTS;
   for (const [id, atMs] of member.reports) if (atMs < oldestMs) member.reports.delete(id);
   return member.reports.size;
 }
 
 /** Marks a suspected node as failed if a majority of masters suspect it, and broadcasts that. */
-export function markFailedIfQuorum(step: Step, member: Member): void {
+export function markFailedIfQuorum(step: ClusterStep, member: Member): void {
   const { state } = step;
   if (member.health !== 'suspected') return;
   const agreeing = countReports(step, member) + (isMaster(state.myself) ? 1 : 0);
@@ -76,7 +80,7 @@ export function markFailedIfQuorum(step: Step, member: Member): void {
  * Clears the failure state of a node that has responded. A failed master that still owns slots is only cleared after a
  * delay, which gives its replicas time to take over.
  */
-export function clearFailure({ state, nowMs }: Step, member: Member): void {
+export function clearFailure({ state, nowMs }: ClusterStep, member: Member): void {
   if (member.health === 'suspected') member.health = 'ok';
   if (member.health !== 'failed') return;
   const isStillMaster = isMaster(member) && member.slots.size > 0;
@@ -85,7 +89,7 @@ export function clearFailure({ state, nowMs }: Step, member: Member): void {
 }
 
 /** Suspects a member that has not answered for the node timeout. */
-export function suspectIfUnresponsive(step: Step, member: Member): void {
+export function suspectIfUnresponsive(step: ClusterStep, member: Member): void {
   const { state, nowMs } = step;
   if (member.pingSentAtMs === 0 || member.health !== 'ok') return;
   const silentMs = Math.min(nowMs - member.pingSentAtMs, nowMs - member.dataReceivedAtMs);

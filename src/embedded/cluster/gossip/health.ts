@@ -1,7 +1,7 @@
 /** Decides whether the cluster state is `ok`: all slots are served, and this node can reach a majority of masters. */
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { isMaster, type Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 /**
  * A master rejects requests for this long after starting, so that it can learn whether it was replaced. Unlike in
@@ -15,7 +15,7 @@ const STARTUP_DELAY_MS = 2000;
 const MIN_REJOIN_MS = 500;
 const MAX_REJOIN_MS = 5000;
 
-export function updateHealth(step: Step): void {
+export function updateClusterHealth(step: ClusterStep): void {
   const { state, nowMs } = step;
   const { myself, settings } = state;
   const masters = state.mastersWithSlots();

@@ -1,26 +1,26 @@
 /** Handles the cluster bus messages that a node receives. */
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Body, Message } from '../state/message.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 import { applyClaim, resolveEpochCollision, sendUpdateIfOutdated } from './claim.ts';
-import { clearFailure, readGossip } from './failure.ts';
-import { actAsReplica } from './replica.ts';
+import { clearFailure, processGossip } from './failure.ts';
+import { runReplicaTasks } from './replica.ts';
 import { answerVoteRequest, countVote } from './vote.ts';
 
 type MessageOfType<Type extends Body['type']> = Message & { readonly type: Type };
 type GossipMessage = Extract<Message, { gossip: unknown }>;
 
 /** Handles one message. Messages from unknown nodes are ignored, except for MEET and the handshake. */
-export function receive(step: Step, message: Message): void {
+export function handleMessage(step: ClusterStep, message: Message): void {
   const { state } = step;
   const sender = state.members.get(message.header.sender);
   if (sender !== undefined && sender !== state.myself) applyHeader(step, sender, message);
   dispatchMessage(step, sender, message);
   const isCandidate = state.election.hasAsked || state.manualFailover !== undefined;
-  if (isCandidate && !isMaster(state.myself)) actAsReplica(step);
+  if (isCandidate && !isMaster(state.myself)) runReplicaTasks(step);
 }
 
-function dispatchMessage(step: Step, sender: Member | undefined, message: Message): void {
+function dispatchMessage(step: ClusterStep, sender: Member | undefined, message: Message): void {
   if (isGossipMessage(message)) {
     handleGossipMessage(step, sender, message);
     return;
@@ -32,7 +32,7 @@ function dispatchMessage(step: Step, sender: Member | undefined, message: Messag
       break;
     case 'publish':
     case 'publishshard':
-      step.published.push({ ...message, isShard: message.type === 'publishshard' });
+      step.receivedPublishes.push({ ...message, isShard: message.type === 'publishshard' });
       break;
     case 'auth-req':
       answerVoteRequest(step, sender, message);
@@ -56,7 +56,7 @@ function isGossipMessage(message: Message): message is GossipMessage {
 }
 
 /** Handles a FAIL message, which means that a majority of masters consider a node failed. */
-function handleFailMessage({ state, nowMs }: Step, { failed: id }: MessageOfType<'fail'>): void {
+function handleFailMessage({ state, nowMs }: ClusterStep, { failed: id }: MessageOfType<'fail'>): void {
   const failed = state.members.get(id);
   if (failed === undefined || failed === state.myself || failed.health === 'failed') return;
   failed.health = 'failed';
@@ -66,7 +66,7 @@ function handleFailMessage({ state, nowMs }: Step, { failed: id }: MessageOfType
 /** How long a master pauses its clients for a manual failover. */
 export const MANUAL_FAILOVER_MS = 5000;
 
-function beginManualFailover(step: Step, replica: Member): void {
+function beginManualFailover(step: ClusterStep, replica: Member): void {
   const { state, nowMs } = step;
   if (replica.master !== state.myself) return;
   state.manualFailover = {
@@ -78,7 +78,7 @@ function beginManualFailover(step: Step, replica: Member): void {
   step.sendPing(replica);
 }
 
-function applyHeader({ state, nowMs }: Step, sender: Member, { header }: Message): void {
+function applyHeader({ state, nowMs }: ClusterStep, sender: Member, { header }: Message): void {
   sender.dataReceivedAtMs = nowMs;
   state.currentEpoch = Math.max(state.currentEpoch, header.currentEpoch);
   if (header.master === undefined) sender.configEpoch = Math.max(sender.configEpoch, header.configEpoch);
@@ -91,12 +91,12 @@ function applyHeader({ state, nowMs }: Step, sender: Member, { header }: Message
     manualFailover.masterOffset = header.offset;
 }
 
-function handleGossipMessage(step: Step, sender: Member | undefined, message: GossipMessage): void {
+function handleGossipMessage(step: ClusterStep, sender: Member | undefined, message: GossipMessage): void {
   const { header, type } = message;
   const { state } = step;
   if (type === 'meet' && sender === undefined) {
     startHandshake(step, header.address, 'ping');
-    readGossip(step, undefined, message.gossip);
+    processGossip(step, undefined, message.gossip);
   }
   if (type !== 'pong') step.send(header.address, { type: 'pong', gossip: step.gossip() });
   const known = type === 'pong' ? (completeHandshake(step, sender, message) ?? sender) : sender;
@@ -110,18 +110,18 @@ function handleGossipMessage(step: Step, sender: Member | undefined, message: Go
   }
   updateSenderRole(step, known, header);
   updateSenderSlots(step, known, header);
-  readGossip(step, known, message.gossip);
+  processGossip(step, known, message.gossip);
 }
 
 /** Starts a handshake to learn the ID of the node at an address, unless one is already in progress. */
-export function startHandshake(step: Step, address: Member['address'], kind: 'meet' | 'ping'): void {
-  if (handshakeAt(step, address) !== undefined) return;
+export function startHandshake(step: ClusterStep, address: Member['address'], kind: 'meet' | 'ping'): void {
+  if (findPendingHandshake(step, address) !== undefined) return;
   const member = step.newMember(step.newId(), address);
   member.handshake = kind;
   step.sendPing(member);
 }
 
-function handshakeAt({ state }: Step, { ip, port }: Member['address']): Member | undefined {
+function findPendingHandshake({ state }: ClusterStep, { ip, port }: Member['address']): Member | undefined {
   for (const member of state.members.values())
     if (member.handshake !== 'none' && member.address.ip === ip && member.address.port === port)
       return member;
@@ -130,12 +130,12 @@ function handshakeAt({ state }: Step, { ip, port }: Member['address']): Member |
 
 /** Completes a handshake once the node has sent its ID. Returns the node if it is a new member. */
 function completeHandshake(
-  step: Step,
+  step: ClusterStep,
   sender: Member | undefined,
   { header }: Pick<Message, 'header'>,
 ): Member | undefined {
   const { state } = step;
-  const stranger = handshakeAt(step, header.address);
+  const stranger = findPendingHandshake(step, header.address);
   if (stranger === undefined) return undefined;
   state.members.delete(stranger.id);
   if (sender !== undefined) return undefined;
@@ -148,13 +148,13 @@ function completeHandshake(
   return stranger;
 }
 
-function updateAddress({ state }: Step, member: Member, address: Member['address']): void {
+function updateAddress({ state }: ClusterStep, member: Member, address: Member['address']): void {
   member.address = address;
   member.hasNoAddress = false;
   state.version++;
 }
 
-function updateSenderRole(step: Step, sender: Member, header: Message['header']): void {
+function updateSenderRole(step: ClusterStep, sender: Member, header: Message['header']): void {
   const { state } = step;
   if (header.master === undefined) {
     state.follow(sender, undefined);
@@ -168,7 +168,7 @@ function updateSenderRole(step: Step, sender: Member, header: Message['header'])
  * Compares the slots that the sender claims for itself or its master with this node's view, and resolves any
  * difference.
  */
-function updateSenderSlots(step: Step, sender: Member, header: Message['header']): void {
+function updateSenderSlots(step: ClusterStep, sender: Member, header: Message['header']): void {
   const { state } = step;
   const master = sender.master ?? sender;
   if (!master.slots.equals(header.slots)) {
@@ -179,7 +179,7 @@ function updateSenderSlots(step: Step, sender: Member, header: Message['header']
     resolveEpochCollision(step, sender);
 }
 
-function applyUpdate(step: Step, message: MessageOfType<'update'>): void {
+function applyUpdate(step: ClusterStep, message: MessageOfType<'update'>): void {
   const { state } = step;
   const owner = state.members.get(message.owner);
   if (owner === undefined || owner.configEpoch >= message.configEpoch) return;

@@ -1,18 +1,18 @@
 /** A replica's cluster duties: replacing a failed master, and migrating to a master that has no replicas. */
-import { FIRST_OFFSET, isMaster, type Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
-import { follow } from './claim.ts';
+import { isMaster, type Member, MIN_SYNCED_OFFSET } from '../state/member.ts';
+import type { ClusterStep } from '../state/step.ts';
+import { becomeReplicaOf } from './claim.ts';
 import { runElection } from './election.ts';
 
 /** How long a master must be without replicas before another master's replica migrates to it. */
 const MIGRATION_DELAY_MS = 5000;
 
 /** Called on every tick, and after any message that may let an election proceed. */
-export function actAsReplica(step: Step): void {
+export function runReplicaTasks(step: ClusterStep): void {
   const { manualFailover } = step.state;
   if (manualFailover?.masterOffset !== undefined && !manualFailover.mayStart) {
     step.data.catchUp();
-    manualFailover.mayStart = Math.max(FIRST_OFFSET, manualFailover.masterOffset) === step.data.offset;
+    manualFailover.mayStart = Math.max(MIN_SYNCED_OFFSET, manualFailover.masterOffset) === step.data.offset;
   }
   runElection(step);
   if (!isMaster(step.state.myself)) migrateToOrphanedMaster(step);
@@ -22,7 +22,7 @@ export function actAsReplica(step: Step): void {
  * Replica migration: moves a spare replica to an orphaned master (one without working replicas). The candidates are the
  * replicas of the masters with the most replicas, and the candidate with the smallest ID moves.
  */
-function migrateToOrphanedMaster(step: Step): void {
+function migrateToOrphanedMaster(step: ClusterStep): void {
   const { state, nowMs } = step;
   const { myself, settings } = state;
   if (!settings.allowsReplicaMigration || myself.master === undefined) return;
@@ -43,5 +43,5 @@ function migrateToOrphanedMaster(step: Step): void {
   const orphan = masters.find(
     ({ orphanedAtMs }) => orphanedAtMs !== 0 && nowMs - orphanedAtMs > MIGRATION_DELAY_MS,
   );
-  if (orphan !== undefined) follow(step, orphan);
+  if (orphan !== undefined) becomeReplicaOf(step, orphan);
 }

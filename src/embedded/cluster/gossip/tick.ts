@@ -1,36 +1,36 @@
 /** A node's periodic work, ten times a second: pings, failure detection and elections. */
 import { isMaster, type Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 import { suspectIfUnresponsive } from './failure.ts';
-import { updateHealth } from './health.ts';
-import { actAsReplica } from './replica.ts';
+import { updateClusterHealth } from './health.ts';
+import { runReplicaTasks } from './replica.ts';
 
 export const TICK_MS = 100;
 /** Once in this many ticks, the node that has been silent the longest is pinged. */
 const PING_EVERY_TICKS = 10;
 const MIN_HANDSHAKE_MS = 1000;
 
-export function tick(step: Step): void {
+export function tick(step: ClusterStep): void {
   const { state, nowMs } = step;
   state.ticks++;
   const handshakeMs = Math.max(state.settings.nodeTimeoutMs, MIN_HANDSHAKE_MS);
   for (const member of [...state.members.values()])
     if (member.handshake !== 'none' && nowMs - member.createdAtMs > handshakeMs) state.remove(member);
-  ping(step);
-  for (const member of step.others()) suspectIfUnresponsive(step, member);
+  pingMembers(step);
+  for (const member of step.otherMembers()) suspectIfUnresponsive(step, member);
   if (state.manualFailover !== undefined && state.manualFailover.endsAtMs < nowMs)
     state.manualFailover = undefined;
-  if (!isMaster(state.myself)) actAsReplica(step);
-  updateHealth(step);
+  if (!isMaster(state.myself)) runReplicaTasks(step);
+  updateClusterHealth(step);
 }
 
-function ping(step: Step): void {
+function pingMembers(step: ClusterStep): void {
   const { state, nowMs } = step;
   const others = [...state.members.values()].filter(
     (member) => member !== state.myself && !member.hasNoAddress,
   );
   const isDue = state.ticks % PING_EVERY_TICKS === 0;
-  const quietest = isDue ? others.reduce(longerSilentOf, undefined) : undefined;
+  const quietest = isDue ? others.reduce(pickLongestSilent, undefined) : undefined;
   for (const member of others) {
     const isSilent = nowMs - member.pongReceivedAtMs > state.settings.nodeTimeoutMs / 2;
     const isUnknown = member.handshake !== 'none';
@@ -42,6 +42,6 @@ function ping(step: Step): void {
   }
 }
 
-function longerSilentOf(a: Member | undefined, b: Member): Member {
+function pickLongestSilent(a: Member | undefined, b: Member): Member {
   return a === undefined || b.pongReceivedAtMs < a.pongReceivedAtMs ? b : a;
 }

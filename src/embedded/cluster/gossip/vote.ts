@@ -2,16 +2,16 @@
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header, Message } from '../state/message.ts';
 import { claimedSlots } from '../state/slot-set.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 /**
  * After voting for a replica, a master waits this many node timeouts before it votes again to replace the same failed
  * master.
  */
-const VOTE_TIMEOUTS = 2;
+const VOTE_COOLDOWN_TIMEOUTS = 2;
 
 export function answerVoteRequest(
-  step: Step,
+  step: ClusterStep,
   candidate: Member,
   { header, isForced }: Extract<Message, { type: 'auth-req' }>,
 ): void {
@@ -20,7 +20,7 @@ export function answerVoteRequest(
   if (!isMaster(state.myself) || state.myself.slots.size === 0) return;
   if (header.currentEpoch < state.currentEpoch || state.lastVoteEpoch === state.currentEpoch) return;
   if (master === undefined || (master.health !== 'failed' && !isForced)) return;
-  if (nowMs - master.votedAtMs < state.settings.nodeTimeoutMs * VOTE_TIMEOUTS) return;
+  if (nowMs - master.votedAtMs < state.settings.nodeTimeoutMs * VOTE_COOLDOWN_TIMEOUTS) return;
   if (claimsNewerSlot(step, header)) return;
   master.votedAtMs = nowMs;
   state.lastVoteEpoch = state.currentEpoch;
@@ -28,13 +28,13 @@ export function answerVoteRequest(
 }
 
 /** Whether any slot that the candidate claims has an owner with a newer config epoch than the candidate's master. */
-function claimsNewerSlot({ state }: Step, header: Header): boolean {
+function claimsNewerSlot({ state }: ClusterStep, header: Header): boolean {
   for (const slot of claimedSlots(header.slots))
     if ((state.owners.of(slot)?.configEpoch ?? 0) > header.configEpoch) return true;
   return false;
 }
 
-export function countVote({ state }: Step, voter: Member, { currentEpoch }: Header): void {
+export function countVote({ state }: ClusterStep, voter: Member, { currentEpoch }: Header): void {
   const { election } = state;
   if (!isMaster(voter) || voter.slots.size === 0 || currentEpoch < election.epoch) return;
   election.votes.add(voter.id);

@@ -3,8 +3,8 @@
  * require another implementation of `NodeLinks`.
  */
 
-import { microtask } from '../../../base/event-loop.ts';
-import { CutLinks } from '../../../base/partition.ts';
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
+import { NetworkPartitions } from '../../../base/partition.ts';
 import type { Core } from '../../core/core.ts';
 import type { NodeAddress } from '../state/member.ts';
 import type { Message } from '../state/message.ts';
@@ -27,7 +27,7 @@ export interface Receiver {
   readonly core: Core;
   receive(message: Message): void;
   /** The slot migrations that the node has taken part in. */
-  readonly migrations: { note(migration: SlotMigration): void };
+  readonly migrations: { addToHistory(migration: SlotMigration): void };
   /** Promotes this replica to master, dropping the writes of the last `loseLastMs`. */
   takeOver(loseLastMs: number): void;
   /** Makes the node the master of these slots, and announces that. */
@@ -38,37 +38,38 @@ export interface Receiver {
 const MAX_MESSAGES = 1_000_000;
 
 export class Bus {
-  readonly #receivers = new Map<string, Receiver>();
+  readonly #receiversByAddress = new Map<string, Receiver>();
   /** Maps each announced address to the node's original address. */
   readonly #originalAddresses = new Map<string, string>();
-  readonly #cutLinks = new CutLinks();
+  readonly #cutLinks = new NetworkPartitions();
   #queue: { readonly from: string; readonly to: string; readonly message: Message }[] = [];
   #isDelivering = false;
   #isScheduled = false;
 
   /** Connects a node to the bus, and returns its links to the other nodes. */
   attach(receiver: Receiver): NodeLinks {
-    const from = this.#keyOf(receiver.address);
-    this.#receivers.set(from, receiver);
+    const from = this.#originalAddressKey(receiver.address);
+    this.#receiversByAddress.set(from, receiver);
     return {
       send: (to, message) => {
-        this.#queue.push({ from, to: this.#keyOf(to), message });
-        this.#schedule();
+        this.#queue.push({ from, to: this.#originalAddressKey(to), message });
+        this.#scheduleDelivery();
       },
-      isConnected: (to) => this.#connects(from, this.#keyOf(to)),
+      isConnected: (to) => this.#canReach(from, this.#originalAddressKey(to)),
       readdress: (address) => {
-        if (this.#keyOf(address) !== from) this.#originalAddresses.set(keyOf(address), from);
+        if (this.#originalAddressKey(address) !== from)
+          this.#originalAddresses.set(addressKey(address), from);
       },
     };
   }
 
   detach(receiver: Receiver): void {
-    const key = this.#keyOf(receiver.address);
-    if (this.#receivers.get(key) === receiver) this.#receivers.delete(key);
+    const key = this.#originalAddressKey(receiver.address);
+    if (this.#receiversByAddress.get(key) === receiver) this.#receiversByAddress.delete(key);
   }
 
   cut(a: NodeAddress, b: NodeAddress): void {
-    this.#cutLinks.cut(this.#keyOf(a), this.#keyOf(b));
+    this.#cutLinks.cut(this.#originalAddressKey(a), this.#originalAddressKey(b));
   }
 
   heal(): void {
@@ -82,8 +83,10 @@ export class Bus {
 
   /** Returns the node at `to`, if it is reachable from `from`. */
   receiverAt(to: NodeAddress, from: NodeAddress): Receiver | undefined {
-    const key = this.#keyOf(to);
-    return this.#connects(this.#keyOf(from), key) ? this.#receivers.get(key) : undefined;
+    const key = this.#originalAddressKey(to);
+    return this.#canReach(this.#originalAddressKey(from), key)
+      ? this.#receiversByAddress.get(key)
+      : undefined;
   }
 
   /** Delivers all queued messages, including those sent during delivery. */
@@ -98,33 +101,37 @@ export class Bus {
         if (count > MAX_MESSAGES)
           throw new Error('the cluster nodes are sending messages in an endless loop');
         for (const { from, to, message } of queue)
-          if (this.#connects(from, to)) this.#receivers.get(to)?.receive(message);
+          if (this.#canReach(from, to)) this.#receiversByAddress.get(to)?.receive(message);
       }
     } finally {
       this.#isDelivering = false;
     }
   }
 
-  #keyOf(address: NodeAddress): string {
-    const key = keyOf(address);
+  #originalAddressKey(address: NodeAddress): string {
+    const key = addressKey(address);
     return this.#originalAddresses.get(key) ?? key;
   }
 
-  #connects(from: string, to: string): boolean {
-    return this.#receivers.has(from) && this.#receivers.has(to) && !this.#cutLinks.isCut(from, to);
+  #canReach(from: string, to: string): boolean {
+    return (
+      this.#receiversByAddress.has(from) &&
+      this.#receiversByAddress.has(to) &&
+      !this.#cutLinks.isCut(from, to)
+    );
   }
 
   /** Delivers asynchronously, because the sender may still be running the command that caused the message. */
-  #schedule(): void {
+  #scheduleDelivery(): void {
     if (this.#isScheduled || this.#isDelivering) return;
     this.#isScheduled = true;
-    microtask(() => {
+    realQueueMicrotask(() => {
       this.#isScheduled = false;
       this.deliver();
     });
   }
 }
 
-function keyOf({ ip, port }: NodeAddress): string {
+function addressKey({ ip, port }: NodeAddress): string {
   return `${ip}:${port}`;
 }

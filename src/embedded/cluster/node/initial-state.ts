@@ -1,7 +1,7 @@
 /** Builds the initial state of a ready-made cluster, in which every node already knows all others and their slots. */
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { ClusterState } from '../state/cluster-state.ts';
-import { FIRST_OFFSET, type Member, type NodeAddress, type NodeId, newMember } from '../state/member.ts';
+import { type Member, MIN_SYNCED_OFFSET, type NodeAddress, type NodeId, newMember } from '../state/member.ts';
 
 export interface PlannedNode {
   readonly id: NodeId;
@@ -11,16 +11,16 @@ export interface PlannedNode {
 }
 
 /** One node's view of the cluster. `members` lists all cluster nodes in the same order as the `PlannedNode` array. */
-interface View {
+interface NodeView {
   readonly state: ClusterState;
   readonly members: readonly Member[];
 }
 
 /** Returns one state per node, in the same order. The slots are divided evenly among the masters. */
-export function initialStates(nodes: readonly PlannedNode[], nowMs: number): readonly ClusterState[] {
-  let first: View | undefined;
+export function createInitialStates(nodes: readonly PlannedNode[], nowMs: number): readonly ClusterState[] {
+  let first: NodeView | undefined;
   return nodes.map((_, own) => {
-    const members = nodes.map((node) => knownMember(node, nowMs));
+    const members = nodes.map((node) => createKnownMember(node, nowMs));
     for (const [index, { master }] of nodes.entries()) {
       if (master === undefined) continue;
       const [replica, leader] = [members[index] as Member, members[master] as Member];
@@ -37,20 +37,23 @@ export function initialStates(nodes: readonly PlannedNode[], nowMs: number): rea
   });
 }
 
-function knownMember({ id, address }: PlannedNode, nowMs: number): Member {
+function createKnownMember({ id, address }: PlannedNode, nowMs: number): Member {
   const member = newMember(id, address, nowMs);
   member.pongReceivedAtMs = nowMs;
   member.dataReceivedAtMs = nowMs;
-  member.offset = FIRST_OFFSET;
+  member.offset = MIN_SYNCED_OFFSET;
   return member;
 }
 
 /** The state of a node that knows no other, as after `CLUSTER RESET HARD`. */
-export function singleNodeState({ id, address }: Omit<PlannedNode, 'master'>, nowMs: number): ClusterState {
+export function createSingleNodeState(
+  { id, address }: Omit<PlannedNode, 'master'>,
+  nowMs: number,
+): ClusterState {
   return new ClusterState(newMember(id, address, nowMs), nowMs);
 }
 
-function distributeSlots({ state, members }: View): void {
+function distributeSlots({ state, members }: NodeView): void {
   const masters = members.filter(({ master }) => master === undefined);
   for (const [index, master] of masters.entries()) {
     master.configEpoch = index + 1;
@@ -64,7 +67,7 @@ function distributeSlots({ state, members }: View): void {
 }
 
 /** Copies the slot assignment into another node's view. It is copied in bulk, so that large clusters start quickly. */
-function copySlots(from: View, { state, members }: View): void {
+function copySlots(from: NodeView, { state, members }: NodeView): void {
   state.owners.copyFrom(from.state.owners, from.members, members);
   for (const [index, member] of members.entries()) {
     const { slots, configEpoch } = from.members[index] as Member;

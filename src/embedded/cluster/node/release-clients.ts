@@ -7,18 +7,19 @@ import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { type ErrorReply, Push } from '../../../base/reply.ts';
 import type { Session } from '../../core/client/session.ts';
 import type { Core } from '../../core/core.ts';
-import { DOWN, NOT_SERVED, redirection } from '../route/redirection.ts';
+import { DOWN, NOT_SERVED, redirectionError } from '../route/redirection.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 const SUNSUBSCRIBE = bytes('sunsubscribe');
 
 /** Redirects blocked clients to their slot's new owner, and cancels subscriptions to that slot's channels. */
-export function releaseClients(core: Core, state: ClusterState): void {
+export function redirectClientsOfLostSlots(core: Core, state: ClusterState): void {
   for (const session of [...core.clients.sessions.values()]) {
     const error = session.waiter === undefined ? undefined : redirectForBlockedClient(state, session);
     if (error !== undefined) core.executor.endWait(session, error);
     for (const channel of [...session.shardChannels])
-      if (state.owners.of(hashSlotOf(channel)) !== state.myMaster) endSubscription(core, session, channel);
+      if (state.owners.of(hashSlotOf(channel)) !== state.myMaster)
+        cancelShardSubscription(core, session, channel);
   }
 }
 
@@ -31,12 +32,12 @@ function redirectForBlockedClient(state: ClusterState, session: Session): ErrorR
     if (owner === undefined) return NOT_SERVED;
     const isServed = owner === state.myself || state.importing.has(slot);
     const isReadHere = session.routing.isReadonly && owner === state.myself.master;
-    if (!isServed && !isReadHere) return redirection(state, `MOVED ${slot}`, owner);
+    if (!isServed && !isReadHere) return redirectionError(state, `MOVED ${slot}`, owner);
   }
   return undefined;
 }
 
-function endSubscription(core: Core, session: Session, channel: ByteString): void {
+function cancelShardSubscription(core: Core, session: Session, channel: ByteString): void {
   core.pubsub.unsubscribeShard(session, channel);
   session.peer.push(new Push([SUNSUBSCRIBE, channel, session.shardChannels.size]));
 }

@@ -4,10 +4,10 @@
  */
 import type { Core } from '../../core/core.ts';
 import type { ReplicaLink } from '../../core/port/replication.ts';
-import { FIRST_OFFSET, type Member, type NodeAddress } from '../state/member.ts';
+import { type Member, MIN_SYNCED_OFFSET, type NodeAddress } from '../state/member.ts';
 import type { Bus } from './bus.ts';
 
-export class Role {
+export class ReplicationRole {
   readonly #core: Core;
   readonly #bus: Bus;
   readonly #address: NodeAddress;
@@ -27,11 +27,11 @@ export class Role {
   get offset(): number {
     const offset = this.#core.replication.get()?.offset ?? 0;
     if (this.#core.replication.get()?.isReplica !== true) return offset;
-    return this.#link === undefined ? 0 : Math.max(FIRST_OFFSET, offset);
+    return this.#link === undefined ? 0 : Math.max(MIN_SYNCED_OFFSET, offset);
   }
 
   /** The time since a disconnected replica last heard from its master, or 0 while it is connected. */
-  get ageMs(): number {
+  get dataAgeMs(): number {
     return this.#link?.isUp === false ? this.#core.world.nowMs() - this.#lastContactMs : 0;
   }
 
@@ -41,13 +41,13 @@ export class Role {
   }
 
   /** Delays replication from the master by `ms`. */
-  lag(ms: number): void {
+  setLag(ms: number): void {
     this.#link?.lag(ms);
     this.#lagMs = ms;
   }
 
   /** Updates the replication link. Called periodically, and whenever the node's master may have changed. */
-  follow(master: Member | undefined): void {
+  replicateFrom(master: Member | undefined): void {
     if (master === undefined) {
       this.promote();
       return;

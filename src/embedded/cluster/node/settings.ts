@@ -6,7 +6,7 @@ import type { Config } from '../../core/parameter/config.ts';
 import type { ClusterSettings } from '../state/cluster-state.ts';
 import type { NodeAddress } from '../state/member.ts';
 
-export function settingsOf(config: Config): ClusterSettings {
+export function readClusterSettings(config: Config): ClusterSettings {
   return {
     get nodeTimeoutMs() {
       return config['cluster-node-timeout'];

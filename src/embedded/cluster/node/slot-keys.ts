@@ -7,20 +7,20 @@ import { hashSlotOf, SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import type { World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 
-/** The number of random bytes in `SlotKeys.mark`. */
-const MARK_BYTES = 3;
+/** The number of random bytes in `SlotKeyIndex.mark`. */
+const VERSION_TAG_BYTES = 3;
 
 /** The index is compacted when its deleted keys outnumber the live ones by this many. */
 const MAX_EXCESS_DELETED_KEYS = 10_000;
 
-export class SlotKeys {
+export class SlotKeyIndex {
   readonly #db: Database;
   readonly #world: Pick<World, 'randomName'>;
-  readonly #names = new Map<number, string>();
+  readonly #hashTagsBySlot = new Map<number, string>();
   /** The keys of each slot, newest last. A key that was deleted and added again appears twice. */
-  #slots: (ByteString[] | undefined)[] | undefined;
+  #keysBySlot: (ByteString[] | undefined)[] | undefined;
   /** The number of entries in the index, including deleted keys. */
-  #length = 0;
+  #entryCount = 0;
 
   /**
    * A random version tag for scan cursors. It changes whenever keys move within the index, which invalidates older
@@ -31,7 +31,7 @@ export class SlotKeys {
   constructor(db: Database, world: Pick<World, 'randomName'>) {
     this.#db = db;
     this.#world = world;
-    this.mark = world.randomName(MARK_BYTES);
+    this.mark = world.randomName(VERSION_TAG_BYTES);
   }
 
   /**
@@ -43,7 +43,7 @@ export class SlotKeys {
     index: number,
     count: number,
   ): { readonly keys: readonly ByteString[]; readonly next?: number } {
-    const all = this.#live(slot);
+    const all = this.#trimmedEntries(slot);
     const found = new Set<ByteString>();
     let at = index;
     for (; at < all.length && found.size < count; at++) {
@@ -55,12 +55,12 @@ export class SlotKeys {
 
   /** Returns a short string that hashes to the slot: the first base-36 number that does. */
   hashTagFor(slot: number): string {
-    const known = this.#names.get(slot);
+    const known = this.#hashTagsBySlot.get(slot);
     if (known !== undefined) return known;
     let number = 0;
     while (hashSlotOf(bytes(number.toString(36))) !== slot) number++;
     const name = number.toString(36);
-    this.#names.set(slot, name);
+    this.#hashTagsBySlot.set(slot, name);
     return name;
   }
 
@@ -68,8 +68,8 @@ export class SlotKeys {
    * Returns up to `count` keys of a slot, newest first. Keys that existed before the index was built come last, in
    * arbitrary order.
    */
-  newest(slot: number, count: number): readonly ByteString[] {
-    const keys = this.#live(slot);
+  newestKeys(slot: number, count: number): readonly ByteString[] {
+    const keys = this.#trimmedEntries(slot);
     const found = new Set<ByteString>();
     for (let i = keys.length - 1; i >= 0 && found.size < count; i--) {
       const key = keys[i] as ByteString;
@@ -79,63 +79,64 @@ export class SlotKeys {
   }
 
   count(slot: number): number {
-    return this.newest(slot, Number.POSITIVE_INFINITY).length;
+    return this.newestKeys(slot, Number.POSITIVE_INFINITY).length;
   }
 
-  inUse(): ReadonlySet<number> {
+  slotsInUse(): ReadonlySet<number> {
     const used = new Set<number>();
-    for (let slot = 0; slot < SLOT_COUNT; slot++) if (this.#live(slot).length > 0) used.add(slot);
+    for (let slot = 0; slot < SLOT_COUNT; slot++) if (this.#trimmedEntries(slot).length > 0) used.add(slot);
     return used;
   }
 
   /** Adds a key to the index. Call this for each new key in the database. */
-  added(key: ByteString): void {
-    if (this.#slots === undefined) return;
-    add(this.#slots, key);
-    this.#length++;
-    if (this.#length > 2 * this.#db.size + MAX_EXCESS_DELETED_KEYS) this.#removeDeletedKeys(this.#slots);
+  onKeyAdded(key: ByteString): void {
+    if (this.#keysBySlot === undefined) return;
+    addKeyToIndex(this.#keysBySlot, key);
+    this.#entryCount++;
+    if (this.#entryCount > 2 * this.#db.size + MAX_EXCESS_DELETED_KEYS)
+      this.#removeDeletedKeys(this.#keysBySlot);
   }
 
   /** Must be called when the whole dataset has been replaced. */
-  replaced(): void {
-    this.#slots = undefined;
-    this.mark = this.#world.randomName(MARK_BYTES);
+  onDataReplaced(): void {
+    this.#keysBySlot = undefined;
+    this.mark = this.#world.randomName(VERSION_TAG_BYTES);
   }
 
   /** Returns a slot's entries, after trimming deleted keys from the end. Earlier entries may still be deleted keys. */
-  #live(slot: number): ByteString[] {
-    const keys = this.#index()[slot] ?? [];
+  #trimmedEntries(slot: number): ByteString[] {
+    const keys = this.#getOrBuildIndex()[slot] ?? [];
     while (keys.length > 0 && this.#db.peek(keys.at(-1) as ByteString) === undefined) {
       keys.pop();
-      this.#length--;
+      this.#entryCount--;
     }
     return keys;
   }
 
   #removeDeletedKeys(slots: (ByteString[] | undefined)[]): void {
-    this.#length = 0;
+    this.#entryCount = 0;
     for (const [slot, keys] of slots.entries()) {
       if (keys === undefined) continue;
       const newestFirst = new Set(keys.reverse());
       const left = [...newestFirst].filter((key) => this.#db.has(key)).reverse();
       slots[slot] = left.length > 0 ? left : undefined;
-      this.#length += left.length;
+      this.#entryCount += left.length;
     }
-    this.mark = this.#world.randomName(MARK_BYTES);
+    this.mark = this.#world.randomName(VERSION_TAG_BYTES);
   }
 
-  #index(): (ByteString[] | undefined)[] {
-    if (this.#slots !== undefined) return this.#slots;
+  #getOrBuildIndex(): (ByteString[] | undefined)[] {
+    if (this.#keysBySlot !== undefined) return this.#keysBySlot;
     const slots: (ByteString[] | undefined)[] = new Array(SLOT_COUNT);
     const keys = this.#db.keys(() => true);
-    for (const key of keys) add(slots, key);
-    this.#slots = slots;
-    this.#length = keys.length;
+    for (const key of keys) addKeyToIndex(slots, key);
+    this.#keysBySlot = slots;
+    this.#entryCount = keys.length;
     return slots;
   }
 }
 
-function add(slots: (ByteString[] | undefined)[], key: ByteString): void {
+function addKeyToIndex(slots: (ByteString[] | undefined)[], key: ByteString): void {
   const slot = hashSlotOf(key);
   const keys = slots[slot];
   if (keys === undefined) slots[slot] = [key];

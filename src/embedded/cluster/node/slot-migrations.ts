@@ -5,7 +5,7 @@
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
-import { synchronousSession } from '../../engine/synchronous-session.ts';
+import { createSynchronousSession } from '../../engine/synchronous-session.ts';
 import type { Member, NodeAddress } from '../state/member.ts';
 import type { SlotMigration } from '../state/slot-migration.ts';
 import type { Bus } from './bus.ts';
@@ -33,12 +33,12 @@ export class SlotMigrations {
     this.#bus = bus;
   }
 
-  get known(): readonly SlotMigration[] {
+  get history(): readonly SlotMigration[] {
     return this.#history;
   }
 
   /** Whether a migration of this slot is pending. */
-  isMoving(slot: number): boolean {
+  isMigrating(slot: number): boolean {
     return this.#history.some(({ state, slots }) => state === 'waiting-to-snapshot' && slots.includes(slot));
   }
 
@@ -60,8 +60,8 @@ export class SlotMigrations {
       },
       ...{ createdAtMs: nowMs, updatedAtMs: nowMs, state: 'waiting-to-snapshot', message: '' },
     };
-    this.note(migration);
-    world.defer(() => this.#whenFree(() => this.#move(migration, target)));
+    this.addToHistory(migration);
+    world.defer(() => this.#whenNotBusy(() => this.#transferSlots(migration, target)));
   }
 
   /** Cancels the pending migrations. Returns false if there are none. */
@@ -72,16 +72,16 @@ export class SlotMigrations {
   }
 
   /** Records a migration that this node takes part in. */
-  note(migration: SlotMigration): void {
+  addToHistory(migration: SlotMigration): void {
     this.#history = [migration, ...this.#history].slice(0, MAX_HISTORY);
   }
 
   /** Runs `work` once the engine is no longer busy with a long-running script. */
-  #whenFree(work: () => void): void {
+  #whenNotBusy(work: () => void): void {
     this.#node.core.executor.slices.whenFree(work);
   }
 
-  #move(migration: SlotMigration, { address }: Member): void {
+  #transferSlots(migration: SlotMigration, { address }: Member): void {
     if (!this.#history.includes(migration)) return;
     const target = this.#bus.receiverAt(address, this.#node.address);
     if (
@@ -99,7 +99,7 @@ export class SlotMigrations {
     );
     target.takeSlots(migration.slots);
     const ended = this.#finish(migration, 'success');
-    target.migrations.note({ ...ended, operation: 'IMPORT' });
+    target.migrations.addToHistory({ ...ended, operation: 'IMPORT' });
     // Deliver now, so that this node learns of the new owner and deletes the keys.
     this.#bus.deliver();
   }
@@ -123,7 +123,7 @@ function copyKeys(keys: readonly ByteString[], from: Core, to: Core): void {
 
 /** Returns a function that runs commands on a node's data, regardless of who owns the slots. */
 function createCommandRunner(core: Core): (name: string, ...args: readonly string[]) => Reply {
-  const session = synchronousSession(core);
+  const session = createSynchronousSession(core);
   return (name, ...args) => {
     const argv = [name, ...args].map(bytes);
     const reply = core.executor.execute(session, core.commands.find(bytes(name)), argv);

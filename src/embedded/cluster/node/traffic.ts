@@ -3,16 +3,16 @@ import type { MessageType } from '../state/message.ts';
 
 type Direction = 'sent' | 'received';
 
-export class Traffic {
+export class BusMessageStats {
   readonly #counts = { sent: new Map<MessageType, number>(), received: new Map<MessageType, number>() };
 
-  count(direction: Direction, type: MessageType): void {
+  recordMessage(direction: Direction, type: MessageType): void {
     const counts = this.#counts[direction];
     counts.set(type, (counts.get(type) ?? 0) + 1);
   }
 
   /** Returns the CLUSTER INFO fields: one per message type, then the total. */
-  fields(direction: Direction): Readonly<Record<string, number>> {
+  infoFields(direction: Direction): Readonly<Record<string, number>> {
     const counts = [...this.#counts[direction]];
     return {
       ...Object.fromEntries(

@@ -23,7 +23,7 @@ export interface Request {
   readonly argv: readonly ByteString[];
 }
 
-export interface Client {
+export interface ClientRoutingFlags {
   readonly isReadonly: boolean;
   readonly isAsking: boolean;
 }
@@ -39,16 +39,16 @@ const NO_KEYS: Route = { slot: -1 };
 /** The slot that all keys of the requests share, and how many of those keys exist on this node. */
 interface KeysInSlot {
   readonly slot: number;
-  readonly hasSeveral: boolean;
-  readonly missing: number;
-  readonly present: number;
+  readonly hasMultipleKeys: boolean;
+  readonly missingCount: number;
+  readonly presentCount: number;
 }
 
 /** Routes one request, or all requests of a transaction together. `db` is used to check which keys exist. */
 export function routeRequests(
   state: ClusterState,
   db: Database,
-  client: Client,
+  client: ClientRoutingFlags,
   requests: readonly Request[],
 ): Route {
   const found = findKeySlot(state, db, requests);
@@ -61,16 +61,16 @@ export function routeRequests(
   const migratingTo = owner === state.myself ? state.migrating.get(slot) : undefined;
   const isImporting = migratingTo === undefined && state.importing.has(slot);
   if ((migratingTo !== undefined || isImporting) && requests[0]?.command.name === 'migrate') return served;
-  if (migratingTo !== undefined && found.missing > 0)
-    return found.present > 0
+  if (migratingTo !== undefined && found.missingCount > 0)
+    return found.presentCount > 0
       ? TRY_AGAIN
-      : redirection(state, `ASK ${slot}`, state.members.get(migratingTo) ?? owner);
+      : redirectionError(state, `ASK ${slot}`, state.members.get(migratingTo) ?? owner);
   if (isImporting && (client.isAsking || requests.some(({ command }) => hasFlag(command, FLAGS.asking))))
-    return found.hasSeveral && found.missing > 0 ? TRY_AGAIN : served;
+    return found.hasMultipleKeys && found.missingCount > 0 ? TRY_AGAIN : served;
   if (owner === state.myself) return served;
   return owner === state.myself.master && isServedByReplica(client, requests)
     ? served
-    : redirection(state, `MOVED ${slot}`, owner);
+    : redirectionError(state, `MOVED ${slot}`, owner);
 }
 
 /**
@@ -84,9 +84,9 @@ function findKeySlot(
 ): KeysInSlot | ErrorReply | undefined {
   let first: ByteString | undefined;
   let slot = -1;
-  let hasSeveral = false;
-  let missing = 0;
-  let present = 0;
+  let hasMultipleKeys = false;
+  let missingCount = 0;
+  let presentCount = 0;
   for (const { command, argv } of requests)
     for (const position of keyPositions(command.keys ?? [], argv) ?? []) {
       const key = argv[position];
@@ -97,13 +97,13 @@ function findKeySlot(
         slot = ownSlot;
         if (state.owners.of(slot) === undefined) return NOT_SERVED;
       } else if (ownSlot !== slot) return CROSS_SLOT;
-      else if (key !== first) hasSeveral = true;
+      else if (key !== first) hasMultipleKeys = true;
       const isOpen = state.migrating.has(slot) || state.importing.has(slot);
       if (!isOpen || isShardPubSub(command)) continue;
-      if (db.peek(key) === undefined) missing++;
-      else present++;
+      if (db.peek(key) === undefined) missingCount++;
+      else presentCount++;
     }
-  return first === undefined ? undefined : { slot, hasSeveral, missing, present };
+  return first === undefined ? undefined : { slot, hasMultipleKeys, missingCount, presentCount };
 }
 
 function errorWhenDown({ settings }: ClusterState, requests: readonly Request[]): ErrorReply | undefined {
@@ -113,7 +113,7 @@ function errorWhenDown({ settings }: ClusterState, requests: readonly Request[])
   return requests.some(({ command }) => hasFlag(command, FLAGS.write)) ? DOWN_FOR_WRITES : undefined;
 }
 
-function isServedByReplica({ isReadonly }: Client, requests: readonly Request[]): boolean {
+function isServedByReplica({ isReadonly }: ClientRoutingFlags, requests: readonly Request[]): boolean {
   if (requests.some(({ command }) => hasFlag(command, FLAGS.write))) return false;
   return isReadonly || requests.some(({ command }) => isShardPubSub(command));
 }
@@ -128,7 +128,7 @@ function hasFlag(command: Command, flag: number): boolean {
 }
 
 /** Builds a redirection error, such as `MOVED 866 127.0.0.1:7001`. */
-export function redirection(
+export function redirectionError(
   state: ClusterState,
   why: `MOVED ${number}` | `ASK ${number}`,
   to: Member,

@@ -6,58 +6,60 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 
 /** The behaviours that differ between server versions (see embedded/compat/difference.ts). */
-export interface RejectionRules {
+export interface RejectionCompat {
   readonly sortsWithinSlot: boolean;
   readonly limitsCopyInCluster: boolean;
   readonly limitsDatabasesInCluster: boolean;
 }
 
-type CommandCheck = (argv: readonly ByteString[], compat: RejectionRules) => ErrorReply | undefined;
+type CommandCheck = (argv: readonly ByteString[], compat: RejectionCompat) => ErrorReply | undefined;
 
 const error = (text: string): ErrorReply => new ErrorReply(`ERR ${text}`);
 
-const SELECT = error('SELECT is not allowed in cluster mode');
-const MOVE = error('MOVE is not allowed in cluster mode');
-const SWAPDB = error('SWAPDB is not allowed in cluster mode');
-const COPY = error('Copying to another database is not allowed in cluster mode');
+const SELECT_NOT_ALLOWED = error('SELECT is not allowed in cluster mode');
+const MOVE_NOT_ALLOWED = error('MOVE is not allowed in cluster mode');
+const SWAPDB_NOT_ALLOWED = error('SWAPDB is not allowed in cluster mode');
+const COPY_NOT_ALLOWED = error('Copying to another database is not allowed in cluster mode');
 const OUT_OF_RANGE = error('DB index is out of range');
-const SORT_BY = error('BY option of SORT denied in Cluster mode.');
-const SORT_GET = error('GET option of SORT denied in Cluster mode.');
+const SORT_BY_DENIED = error('BY option of SORT denied in Cluster mode.');
+const SORT_GET_DENIED = error('GET option of SORT denied in Cluster mode.');
 const CROSS_SLOT_SUFFIX = 'denied in Cluster mode when keys formed by the pattern may be in different slots.';
 const SORT_BY_CROSS_SLOT = error(`BY option of SORT ${CROSS_SLOT_SUFFIX}`);
 const SORT_GET_CROSS_SLOT = error(`GET option of SORT ${CROSS_SLOT_SUFFIX}`);
-const REPLICAOF = error('REPLICAOF not allowed in cluster mode.');
-const FAILOVER = error('FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.');
+const REPLICAOF_NOT_ALLOWED = error('REPLICAOF not allowed in cluster mode.');
+const FAILOVER_NOT_ALLOWED = error(
+  'FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.',
+);
 
 const COMMAND_CHECKS: ReadonlyMap<string, CommandCheck> = new Map<string, CommandCheck>([
   [
     'select',
     (argv, compat) => {
       if (!isOtherDatabase(argv[1])) return undefined;
-      return compat.limitsDatabasesInCluster ? OUT_OF_RANGE : SELECT;
+      return compat.limitsDatabasesInCluster ? OUT_OF_RANGE : SELECT_NOT_ALLOWED;
     },
   ],
-  ['move', (_argv, compat) => (compat.limitsDatabasesInCluster ? OUT_OF_RANGE : MOVE)],
-  ['swapdb', () => SWAPDB],
+  ['move', (_argv, compat) => (compat.limitsDatabasesInCluster ? OUT_OF_RANGE : MOVE_NOT_ALLOWED)],
+  ['swapdb', () => SWAPDB_NOT_ALLOWED],
   [
     'copy',
     (argv, compat) => {
       if (!isOtherDatabase(valueAfter('DB', argv, 3))) return undefined;
-      return compat.limitsCopyInCluster ? OUT_OF_RANGE : COPY;
+      return compat.limitsCopyInCluster ? OUT_OF_RANGE : COPY_NOT_ALLOWED;
     },
   ],
-  ['sort', rejectionOfSort],
-  ['sort_ro', rejectionOfSort],
-  ['replicaof', () => REPLICAOF],
-  ['slaveof', () => REPLICAOF],
-  ['failover', () => FAILOVER],
+  ['sort', checkSortPatterns],
+  ['sort_ro', checkSortPatterns],
+  ['replicaof', () => REPLICAOF_NOT_ALLOWED],
+  ['slaveof', () => REPLICAOF_NOT_ALLOWED],
+  ['failover', () => FAILOVER_NOT_ALLOWED],
 ]);
 
 /** Returns the error if a cluster node rejects this command regardless of its keys' slots. */
-export function rejectionInCluster(
+export function checkCommandInCluster(
   name: string,
   argv: readonly ByteString[],
-  compat: RejectionRules,
+  compat: RejectionCompat,
 ): ErrorReply | undefined {
   return COMMAND_CHECKS.get(name)?.(argv, compat);
 }
@@ -68,9 +70,9 @@ function isOtherDatabase(arg: ByteString | undefined): boolean {
 }
 
 /** Rejects SORT with a BY or GET pattern that could refer to keys on other nodes. */
-function rejectionOfSort(
+function checkSortPatterns(
   argv: readonly ByteString[],
-  { sortsWithinSlot }: RejectionRules,
+  { sortsWithinSlot }: RejectionCompat,
 ): ErrorReply | undefined {
   const isHere = (pattern: ByteString): boolean =>
     sortsWithinSlot && slotOfPattern(pattern) === hashSlotOf(argv[1] as ByteString);
@@ -80,11 +82,12 @@ function rejectionOfSort(
     else if (isKeyword(arg, 'STORE')) i++;
     else if (isKeyword(arg, 'GET')) {
       const pattern = argv[++i] as ByteString;
-      if (!sortsWithinSlot) return SORT_GET;
+      if (!sortsWithinSlot) return SORT_GET_DENIED;
       if (pattern !== '#' && !isHere(pattern)) return SORT_GET_CROSS_SLOT;
     } else if (isKeyword(arg, 'BY')) {
       const pattern = argv[++i] as ByteString;
-      if (pattern.includes('*') && !isHere(pattern)) return sortsWithinSlot ? SORT_BY_CROSS_SLOT : SORT_BY;
+      if (pattern.includes('*') && !isHere(pattern))
+        return sortsWithinSlot ? SORT_BY_CROSS_SLOT : SORT_BY_DENIED;
     }
   }
   return undefined;

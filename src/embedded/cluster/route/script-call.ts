@@ -5,7 +5,7 @@ import type { ScriptRequest } from '../../core/port/membership.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { CROSS_SLOT, DOWN, DOWN_FOR_WRITES, NOT_SERVED, routeRequests } from './redirection.ts';
-import { type RejectionRules, rejectionInCluster } from './rejected-command.ts';
+import { checkCommandInCluster, type RejectionCompat } from './rejected-command.ts';
 
 const NOT_LOCAL = new ErrorReply('ERR Script attempted to access a non local key in a cluster node');
 const NOT_LOCAL_SHORT = new ErrorReply('ERR Attempted to access a non local key in a cluster node');
@@ -16,13 +16,13 @@ const WRITE_WHILE_DOWN = new ErrorReply(
   'ERR Script attempted to execute a write command while the cluster is down and readonly',
 );
 
-interface CallRules extends RejectionRules {
+interface ScriptCallCompat extends RejectionCompat {
   readonly hasSlotErrorsInScripts: boolean;
   readonly omitsSlotErrorsInScripts: boolean;
 }
 
 /** Chooses the error for keys that span several slots, are in an unserved slot, or are on another node. */
-function nonLocalKeyError(route: ErrorReply, name: string, compat: CallRules): ErrorReply {
+function nonLocalKeyError(route: ErrorReply, name: string, compat: ScriptCallCompat): ErrorReply {
   if (compat.omitsSlotErrorsInScripts) return NOT_LOCAL_SHORT;
   if (!compat.hasSlotErrorsInScripts) return NOT_LOCAL;
   if (route === NOT_SERVED) return UNSERVED;
@@ -36,12 +36,12 @@ function nonLocalKeyError(route: ErrorReply, name: string, compat: CallRules): E
  * Returns the error if a script may not run this command. `mode` is the calling client's routing state, which records
  * the hash slot that the script has used.
  */
-export function rejectionOfScriptCall(
+export function checkScriptCall(
   state: ClusterState,
   db: Database,
   mode: RoutingMode,
   { command, argv, staysInSlot }: ScriptRequest,
-  compat: CallRules,
+  compat: ScriptCallCompat,
 ): ErrorReply | undefined {
   const route = routeRequests(state, db, mode, [{ command, argv }]);
   if (route === DOWN) return WHILE_DOWN;
@@ -51,5 +51,5 @@ export function rejectionOfScriptCall(
     if (mode.slot >= 0 && mode.slot !== route.slot) return OTHER_SLOT;
     mode.slot = route.slot;
   }
-  return rejectionInCluster(command.fullName, argv, compat);
+  return checkCommandInCluster(command.fullName, argv, compat);
 }

@@ -75,7 +75,7 @@ export function busPortOf(port: number): number {
  * The lowest replication offset reported for a synced replica. Replicas at offset 0 are hidden from clients, so this
  * keeps a replica visible even if its master hasn't written anything yet.
  */
-export const FIRST_OFFSET = 1;
+export const MIN_SYNCED_OFFSET = 1;
 
 /** Derives a new node's shard ID by reversing its node ID. */
 function initialShardId(id: NodeId): ByteString {

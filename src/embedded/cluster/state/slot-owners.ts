@@ -9,50 +9,50 @@ import type { Member } from './member.ts';
 const UNASSIGNED = 0;
 
 export class SlotOwners {
-  #numbers = new Uint16Array(SLOT_COUNT);
+  #memberNumberBySlot = new Uint16Array(SLOT_COUNT);
   /** Members by their number; undefined where a number is free. */
-  #members: (Member | undefined)[] = [undefined];
+  #membersByNumber: (Member | undefined)[] = [undefined];
 
   of(slot: number): Member | undefined {
-    return this.#members[this.#numbers[slot] as number];
+    return this.#membersByNumber[this.#memberNumberBySlot[slot] as number];
   }
 
   set(slot: number, owner: Member | undefined): void {
-    this.#numbers[slot] = owner === undefined ? UNASSIGNED : this.#numberOf(owner);
+    this.#memberNumberBySlot[slot] = owner === undefined ? UNASSIGNED : this.#numberOf(owner);
   }
 
   /** Gives all slots of one member to another, which has none. */
   transferSlots(from: Member, to: Member): void {
-    this.#free(to);
-    this.#members[this.#numberOf(from)] = to;
+    this.#releaseNumber(to);
+    this.#membersByNumber[this.#numberOf(from)] = to;
   }
 
   /** Unassigns all slots of a member. */
   drop(member: Member): void {
-    const number = this.#members.indexOf(member);
+    const number = this.#membersByNumber.indexOf(member);
     if (number === -1) return;
     for (let slot = 0; slot < SLOT_COUNT; slot++)
-      if (this.#numbers[slot] === number) this.#numbers[slot] = UNASSIGNED;
-    this.#free(member);
+      if (this.#memberNumberBySlot[slot] === number) this.#memberNumberBySlot[slot] = UNASSIGNED;
+    this.#releaseNumber(member);
   }
 
   /** Copies another node's view. `members[i]` is this view's object for the same node as `others[i]`. */
   copyFrom(other: SlotOwners, others: readonly Member[], members: readonly Member[]): void {
-    this.#numbers = other.#numbers.slice();
-    this.#members = other.#members.map((member) => member && members[others.indexOf(member)]);
+    this.#memberNumberBySlot = other.#memberNumberBySlot.slice();
+    this.#membersByNumber = other.#membersByNumber.map((member) => member && members[others.indexOf(member)]);
   }
 
   #numberOf(member: Member): number {
-    const known = this.#members.indexOf(member);
+    const known = this.#membersByNumber.indexOf(member);
     if (known !== -1) return known;
-    const free = this.#members.indexOf(undefined, UNASSIGNED + 1);
-    const number = free === -1 ? this.#members.length : free;
-    this.#members[number] = member;
+    const free = this.#membersByNumber.indexOf(undefined, UNASSIGNED + 1);
+    const number = free === -1 ? this.#membersByNumber.length : free;
+    this.#membersByNumber[number] = member;
     return number;
   }
 
-  #free(member: Member): void {
-    const number = this.#members.indexOf(member);
-    if (number !== -1) this.#members[number] = undefined;
+  #releaseNumber(member: Member): void {
+    const number = this.#membersByNumber.indexOf(member);
+    if (number !== -1) this.#membersByNumber[number] = undefined;
   }
 }

@@ -28,11 +28,11 @@ export class SlotSet {
   }
 
   add(slot: number): void {
-    if (!this.has(slot)) this.#flip(slot, 1);
+    if (!this.has(slot)) this.#toggleSlot(slot, 1);
   }
 
   delete(slot: number): void {
-    if (this.has(slot)) this.#flip(slot, -1);
+    if (this.has(slot)) this.#toggleSlot(slot, -1);
   }
 
   /** Returns an immutable snapshot of the bitmap. */
@@ -46,7 +46,7 @@ export class SlotSet {
     return claim === this.#bits || Buffer.compare(claim as Uint8Array, this.#bits) === 0;
   }
 
-  #flip(slot: number, change: 1 | -1): void {
+  #toggleSlot(slot: number, change: 1 | -1): void {
     if (this.#isShared) this.#bits = this.#bits.slice();
     this.#isShared = false;
     const index = slot >> 3;

@@ -13,7 +13,7 @@ export interface NodeData {
   /** The node's replication offset. */
   readonly offset: number;
   /** The milliseconds since a replica last heard from its master, or 0 while they are connected. */
-  readonly ageMs: number;
+  readonly dataAgeMs: number;
   /**
    * Whether a node is known to be running and reachable, so that it needn't be pinged. Only the in-process bus can know
    * this.
@@ -39,13 +39,13 @@ const ID_BYTES = 20;
  */
 const FULL_GOSSIP_MAX_MEMBERS = 30;
 
-export class Step {
+export class ClusterStep {
   readonly state: ClusterState;
   readonly nowMs: number;
   readonly data: NodeData;
   readonly #world: StepWorld;
   readonly outbox: Envelope[] = [];
-  readonly published: {
+  readonly receivedPublishes: {
     readonly channel: ByteString;
     readonly message: ByteString;
     readonly isShard: boolean;
@@ -77,12 +77,12 @@ export class Step {
   }
 
   send(to: NodeAddress, body: Body): void {
-    this.outbox.push({ to, message: { header: this.#header(), ...body } });
+    this.outbox.push({ to, message: { header: this.#buildHeader(), ...body } });
   }
 
   /** Sends to all members that can be reached. */
   broadcast(body: Body): void {
-    for (const member of this.others()) this.send(member.address, body);
+    for (const member of this.otherMembers()) this.send(member.address, body);
   }
 
   sendPing(to: Member): void {
@@ -91,7 +91,7 @@ export class Step {
   }
 
   /** Returns the other members whose IDs and addresses are known. */
-  others(): readonly Member[] {
+  otherMembers(): readonly Member[] {
     return [...this.state.members.values()].filter(
       (member) => member !== this.state.myself && member.handshake === 'none' && !member.hasNoAddress,
     );
@@ -101,7 +101,7 @@ export class Step {
    * Builds the gossip about other nodes. In a small cluster it covers all of them, so that news spreads in one message.
    */
   gossip(): readonly Gossip[] {
-    const others = this.others();
+    const others = this.otherMembers();
     const chance = FULL_GOSSIP_MAX_MEMBERS / others.length;
     return others
       .filter(({ health }) => chance >= 1 || health !== 'ok' || this.random() < chance)
@@ -114,7 +114,7 @@ export class Step {
       }));
   }
 
-  #header(): Message['header'] {
+  #buildHeader(): Message['header'] {
     const { myself, myMaster, currentEpoch, manualFailover } = this.state;
     return {
       sender: myself.id,

@@ -14,7 +14,7 @@ interface SlotRange {
 }
 
 /** Returns the assigned slots in order, merging consecutive slots of the same owner into ranges. */
-export function rangesOf({ owners }: ClusterState): readonly SlotRange[] {
+export function assignedSlotRanges({ owners }: ClusterState): readonly SlotRange[] {
   const ranges: SlotRange[] = [];
   for (let first = 0; first < SLOT_COUNT; ) {
     const owner = owners.of(first);
@@ -28,7 +28,7 @@ export function rangesOf({ owners }: ClusterState): readonly SlotRange[] {
 
 export const slots: ClusterHandler = (request) => {
   const { state } = request.step;
-  return rangesOf(state).map(({ first, last, owner }) => [
+  return assignedSlotRanges(state).map(({ first, last, owner }) => [
     first,
     last,
     describeForClient(state, owner),
@@ -57,7 +57,7 @@ function offsetOf({ step }: ClusterRequest, member: Member): number {
 
 export const shards: ClusterHandler = (request) => {
   const { state } = request.step;
-  const ranges = rangesOf(state);
+  const ranges = assignedSlotRanges(state);
   return [...state.members.values()].filter(isMaster).map((master) => {
     const own = ranges.filter(({ owner }) => owner === master);
     return new MapReply([
@@ -87,7 +87,7 @@ function describeInShard(request: ClusterRequest, member: Member): Reply {
 }
 
 export const nodes: ClusterHandler = (request) => {
-  const ranges = rangesOf(request.step.state);
+  const ranges = assignedSlotRanges(request.step.state);
   const lines = [...request.step.state.members.values()].map((member) =>
     describeNode(request, member, ranges),
   );
@@ -96,7 +96,7 @@ export const nodes: ClusterHandler = (request) => {
 
 export const replicas: ClusterHandler = (request) => {
   const { state } = request.step;
-  const [id = ''] = request.words;
+  const [id = ''] = request.args;
   const master = state.members.get(id as ByteString);
   if (master === undefined) throw new ErrorReply(`ERR Unknown node ${id}`);
   if (!isMaster(master)) throw new ErrorReply('ERR The specified node is not a master');
@@ -121,7 +121,7 @@ function describeNode(request: ClusterRequest, member: Member, ranges: readonly 
     (member.master ?? member).configEpoch,
     isConnected ? 'connected' : 'disconnected',
     ...own,
-    ...(member === state.myself ? openSlots(state) : []),
+    ...(member === state.myself ? describeOpenSlots(state) : []),
   ].join(' ');
 }
 
@@ -141,7 +141,7 @@ function flagsOf({ myself }: ClusterState, member: Member): string {
     .join(',');
 }
 
-function openSlots({ migrating, importing }: ClusterState): readonly string[] {
+function describeOpenSlots({ migrating, importing }: ClusterState): readonly string[] {
   const open = [
     ...[...migrating].map(([slot, id]) => ({ slot, text: `[${slot}->-${id}]` })),
     ...[...importing].map(([slot, id]) => ({ slot, text: `[${slot}-<-${id}]` })),
@@ -149,7 +149,7 @@ function openSlots({ migrating, importing }: ClusterState): readonly string[] {
   return open.sort((a, b) => a.slot - b.slot).map(({ text }) => text);
 }
 
-export const info: ClusterHandler = ({ step, traffic }) => {
+export const info: ClusterHandler = ({ step, messageStats }) => {
   const { state } = step;
   const masters = state.mastersWithSlots();
   const count = (health?: Member['health']): number =>
@@ -166,8 +166,8 @@ export const info: ClusterHandler = ({ step, traffic }) => {
     cluster_size: state.size,
     cluster_current_epoch: state.currentEpoch,
     cluster_my_epoch: state.myMaster.configEpoch,
-    ...traffic.fields('sent'),
-    ...traffic.fields('received'),
+    ...messageStats.infoFields('sent'),
+    ...messageStats.infoFields('received'),
     total_cluster_links_buffer_limit_exceeded: 0,
   };
   return bytes(
@@ -183,7 +183,7 @@ export const info: ClusterHandler = ({ step, traffic }) => {
  */
 export const links: ClusterHandler = ({ step, isConnected }) =>
   step
-    .others()
+    .otherMembers()
     .filter(({ address }) => isConnected(address))
     .flatMap(({ id, createdAtMs }) =>
       ['to', 'from'].map((direction) => {

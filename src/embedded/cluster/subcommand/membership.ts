@@ -7,12 +7,12 @@ import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, Status } from '../../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
-import { bumpConfigEpoch, follow } from '../gossip/claim.ts';
-import { takeOver } from '../gossip/election.ts';
+import { becomeReplicaOf, bumpConfigEpoch } from '../gossip/claim.ts';
+import { promoteToMaster } from '../gossip/election.ts';
 import { MANUAL_FAILOVER_MS, startHandshake } from '../gossip/receive.ts';
-import { actAsReplica } from '../gossip/replica.ts';
+import { runReplicaTasks } from '../gossip/replica.ts';
 import { busPortOf, isMaster, type Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 import type { ClusterHandler } from './request.ts';
 
 const error = (text: string): ErrorReply => new ErrorReply(`ERR ${text}`);
@@ -23,7 +23,7 @@ const REPLICATE_MYSELF = error("Can't replicate myself");
 const REPLICATE_REPLICA = error('I can only replicate a master, not a replica.');
 const NOT_EMPTY = error('To set a master the node must be empty and without assigned slots.');
 const RESET_WITH_KEYS = error("CLUSTER RESET can't be called with master nodes containing keys");
-const NO_REPLICA = error('You should send CLUSTER FAILOVER to a replica');
+const NOT_A_REPLICA = error('You should send CLUSTER FAILOVER to a replica');
 const MASTER_FAILED = error('Master is down or failed, please use CLUSTER FAILOVER FORCE');
 const KNOWS_OTHERS = error(
   'The user can assign a config epoch only when the node does not know any other node.',
@@ -38,8 +38,8 @@ const MAX_PORT = 65_535;
 /** After CLUSTER FORGET, gossip about the forgotten node is ignored for this long, so that it isn't added back. */
 const FORGET_TTL_MS = 60_000;
 
-export const meet: ClusterHandler = ({ step, words }) => {
-  const [ip = '', portText = '', busText] = words;
+export const meet: ClusterHandler = ({ step, args }) => {
+  const [ip = '', portText = '', busText] = args;
   const port = portArg(portText, 'base');
   const busPort = busText === undefined ? busPortOf(port) : portArg(busText, 'bus');
   const isValid = isIpAddress(ip) && port > 0 && port <= MAX_PORT && busPort > 0 && busPort <= MAX_PORT;
@@ -58,9 +58,9 @@ function isIpAddress(text: string): boolean {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) || (text.includes(':') && /^[\da-f:.]+$/i.test(text));
 }
 
-export const forget: ClusterHandler = ({ step, words }) => {
+export const forget: ClusterHandler = ({ step, args }) => {
   const { state } = step;
-  const member = requireMember(step, words[0]);
+  const member = requireMember(step, args[0]);
   if (member === state.myself) throw FORGET_MYSELF;
   if (member === state.myself.master) throw FORGET_MASTER;
   state.forgotten.set(member.id, step.nowMs + FORGET_TTL_MS);
@@ -68,34 +68,34 @@ export const forget: ClusterHandler = ({ step, words }) => {
   return OK;
 };
 
-export const replicate: ClusterHandler = ({ step, core, words }) => {
+export const replicate: ClusterHandler = ({ step, core, args }) => {
   const { state } = step;
-  const master = requireMember(step, words[0]);
+  const master = requireMember(step, args[0]);
   if (master === state.myself) throw REPLICATE_MYSELF;
   if (!isMaster(master)) throw REPLICATE_REPLICA;
   const isInUse = state.myself.slots.size > 0 || core.keyspace.databases[0]?.size !== 0;
   if (isMaster(state.myself) && isInUse) throw NOT_EMPTY;
-  follow(step, master);
+  becomeReplicaOf(step, master);
   return OK;
 };
 
 /** Returns the member with this ID. @throws ErrorReply if there is none */
-function requireMember({ state }: Step, id: ByteString | undefined): Member {
+function requireMember({ state }: ClusterStep, id: ByteString | undefined): Member {
   const member = id === undefined ? undefined : state.members.get(id);
   if (member === undefined) throw error(`Unknown node ${id}`);
   return member;
 }
 
-export const failover: ClusterHandler = ({ step, words }) => {
+export const failover: ClusterHandler = ({ step, args }) => {
   const { state, nowMs } = step;
-  const how = words[0]?.toUpperCase();
-  if (words.length > 1 || (how !== undefined && how !== 'FORCE' && how !== 'TAKEOVER')) throw SYNTAX;
+  const how = args[0]?.toUpperCase();
+  if (args.length > 1 || (how !== undefined && how !== 'FORCE' && how !== 'TAKEOVER')) throw SYNTAX;
   const { master } = state.myself;
-  if (master === undefined) throw NO_REPLICA;
+  if (master === undefined) throw NOT_A_REPLICA;
   if (master.health === 'failed' && how === undefined) throw MASTER_FAILED;
   if (how === 'TAKEOVER') {
     bumpConfigEpoch(step);
-    takeOver(step);
+    promoteToMaster(step);
     return OK;
   }
   const isForced = how === 'FORCE';
@@ -106,14 +106,14 @@ export const failover: ClusterHandler = ({ step, words }) => {
     replica: undefined,
     mayStart: isForced,
   };
-  if (isForced) actAsReplica(step);
+  if (isForced) runReplicaTasks(step);
   else step.send(master.address, { type: 'mfstart' });
   return OK;
 };
 
-export const reset: ClusterHandler = ({ step, core, words }) => {
+export const reset: ClusterHandler = ({ step, core, args }) => {
   const { state } = step;
-  const how = words[0]?.toUpperCase() ?? 'SOFT';
+  const how = args[0]?.toUpperCase() ?? 'SOFT';
   if (how !== 'SOFT' && how !== 'HARD') throw SYNTAX;
   const { myself } = state;
   if (isMaster(myself) && core.keyspace.databases[0]?.size !== 0) throw RESET_WITH_KEYS;
@@ -128,7 +128,7 @@ export const reset: ClusterHandler = ({ step, core, words }) => {
   return OK;
 };
 
-function resetHard(step: Step): void {
+function resetHard(step: ClusterStep): void {
   const { state } = step;
   const { myself } = state;
   state.members.delete(myself.id);
@@ -139,9 +139,9 @@ function resetHard(step: Step): void {
   myself.configEpoch = 0;
 }
 
-export const setConfigEpoch: ClusterHandler = ({ step, words }) => {
+export const setConfigEpoch: ClusterHandler = ({ step, args }) => {
   const { state } = step;
-  const epoch = integerArg(words[0] as ByteString);
+  const epoch = integerArg(args[0] as ByteString);
   if (epoch < 0) throw error(`Invalid config epoch specified: ${epoch}`);
   if (state.members.size > 1) throw KNOWS_OTHERS;
   if (state.myself.configEpoch !== 0) throw HAS_EPOCH;

@@ -21,19 +21,19 @@ const ID_LENGTH = 40;
 
 type Range = readonly [first: number, last: number];
 
-interface Group {
+interface MigrationGroup {
   readonly ranges: readonly Range[];
   readonly target: Member;
 }
 
-export const migrateSlots: ClusterHandler = ({ step: { state }, words, migrations }) => {
+export const migrateSlots: ClusterHandler = ({ step: { state }, args, migrations }) => {
   if (!isMaster(state.myself)) throw ONLY_MASTERS;
-  const groups = readGroups(state, words);
+  const groups = readGroups(state, args);
   const moves = groups.map(({ ranges, target }) => ({ ranges, target, slots: ranges.flatMap(slotsOf) }));
   const slots = moves.flatMap((move) => move.slots);
   const mine = slots.filter((slot) => state.owners.of(slot) === state.myself);
   if (mine.length < slots.length) throw mine.length === 0 ? NOT_SERVED : SEVERAL_SHARDS;
-  const moving = slots.find((slot) => migrations.isMoving(slot));
+  const moving = slots.find((slot) => migrations.isMigrating(slot));
   if (moving !== undefined) throw error(`I am already migrating slot ${moving}.`);
   if (state.migrating.size > 0 || state.importing.size > 0) throw MANUAL_MIGRATION;
   for (const move of moves)
@@ -45,8 +45,8 @@ export const migrateSlots: ClusterHandler = ({ step: { state }, words, migration
 };
 
 /** Parses one or more groups of `SLOTSRANGE first last … NODE id`. @throws ErrorReply if they are invalid */
-function readGroups(state: ClusterState, words: readonly ByteString[]): readonly Group[] {
-  const groups: Group[] = [];
+function readGroups(state: ClusterState, words: readonly ByteString[]): readonly MigrationGroup[] {
+  const groups: MigrationGroup[] = [];
   const before: Range[] = [];
   for (let at = 0; at < words.length; ) {
     if (!isKeyword(truncateAtNul(words[at++]), 'SLOTSRANGE')) throw SYNTAX;
@@ -61,7 +61,7 @@ function readGroups(state: ClusterState, words: readonly ByteString[]): readonly
     }
     if (at + 1 >= words.length) throw SYNTAX;
     if (ranges.length === 0) throw NO_RANGES;
-    groups.push({ ranges, target: targetNamed(state, words[at + 1] as ByteString) });
+    groups.push({ ranges, target: requireTargetNode(state, words[at + 1] as ByteString) });
     at += 2;
   }
   return groups;
@@ -84,7 +84,7 @@ function slotsOf([first, last]: Range): readonly number[] {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }
 
-function targetNamed({ members, myself }: ClusterState, id: ByteString): Member {
+function requireTargetNode({ members, myself }: ClusterState, id: ByteString): Member {
   if (id.length !== ID_LENGTH) throw error(`Invalid node name: ${id}`);
   const target = members.get(id);
   if (target === undefined) throw error(`Unknown node name: ${id}`);
@@ -97,7 +97,8 @@ export const cancelSlotMigrations: ClusterHandler = ({ migrations }: ClusterRequ
   return OK;
 };
 
-export const getSlotMigrations: ClusterHandler = ({ migrations }) => migrations.known.map(describeMigration);
+export const getSlotMigrations: ClusterHandler = ({ migrations }) =>
+  migrations.history.map(describeMigration);
 
 function describeMigration(migration: SlotMigration): Reply {
   const updated = Math.floor(migration.updatedAtMs / 1000);

@@ -2,20 +2,20 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
-import type { SlotKeys } from '../node/slot-keys.ts';
+import type { SlotKeyIndex } from '../node/slot-keys.ts';
 import type { SlotMigrations } from '../node/slot-migrations.ts';
-import type { Traffic } from '../node/traffic.ts';
+import type { BusMessageStats } from '../node/traffic.ts';
 import type { NodeAddress } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 
 export interface ClusterRequest {
-  readonly step: Step;
+  readonly step: ClusterStep;
   readonly core: Core;
-  readonly keys: SlotKeys;
+  readonly slotKeys: SlotKeyIndex;
   readonly migrations: SlotMigrations;
   /** The arguments after the subcommand. */
-  readonly words: readonly ByteString[];
-  readonly traffic: Traffic;
+  readonly args: readonly ByteString[];
+  readonly messageStats: BusMessageStats;
   /** Whether the node at this address is reachable. */
   isConnected(address: NodeAddress): boolean;
 }

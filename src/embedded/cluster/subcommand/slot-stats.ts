@@ -8,7 +8,7 @@ import { isKeyword } from '../../core/command/argument.ts';
 import { slotArg } from '../../core/command/slot-argument.ts';
 import type { ClusterHandler } from './request.ts';
 
-const UNKNOWN = new ErrorReply(
+const UNKNOWN_SUBCOMMAND = new ErrorReply(
   "ERR unknown subcommand or wrong number of arguments for 'SLOT-STATS'. Try CLUSTER HELP.",
 );
 const NO_METRIC = new ErrorReply('ERR Unrecognized sort metric for ORDERBY.');
@@ -19,13 +19,13 @@ const BAD_LIMIT = new ErrorReply(
 /**
  * Handles CLUSTER SLOT-STATS. It reports only the key count, as Valkey does unless `cluster-slot-stats-enabled` is set.
  */
-export const slotStats: ClusterHandler = ({ step, words }) => {
+export const slotStats: ClusterHandler = ({ step, args }) => {
   const { owners, myMaster } = step.state;
-  const [first, ...others] = words;
-  const isRange = isKeyword(first, 'SLOTSRANGE') && words.length === 3;
-  if (!isRange && !(isKeyword(first, 'ORDERBY') && words.length >= 2)) throw UNKNOWN;
-  const [from, to] = isRange ? rangeOf(others) : [0, SLOT_COUNT - 1];
-  const order = isRange ? undefined : orderOf(others);
+  const [first, ...others] = args;
+  const isRange = isKeyword(first, 'SLOTSRANGE') && args.length === 3;
+  if (!isRange && !(isKeyword(first, 'ORDERBY') && args.length >= 2)) throw UNKNOWN_SUBCOMMAND;
+  const [from, to] = isRange ? parseSlotRange(others) : [0, SLOT_COUNT - 1];
+  const order = isRange ? undefined : parseOrderBy(others);
   let slots: (readonly [slot: number, keys: number])[] = [];
   for (let slot = from; slot <= to; slot++)
     if (owners.of(slot) === myMaster) slots.push([slot, step.data.countKeys(slot)]);
@@ -36,13 +36,16 @@ export const slotStats: ClusterHandler = ({ step, words }) => {
   return slots.map(([slot, keys]): Reply => [slot, new MapReply([bytes('key-count'), keys])]);
 };
 
-function rangeOf([start, stop]: readonly ByteString[]): readonly [number, number] {
+function parseSlotRange([start, stop]: readonly ByteString[]): readonly [number, number] {
   const [from, to] = [slotArg(start as ByteString), slotArg(stop as ByteString)];
   if (from > to) throw new ErrorReply(`ERR Start slot number ${from} is greater than end slot number ${to}`);
   return [from, to];
 }
 
-function orderOf(words: readonly ByteString[]): { readonly isAscending: boolean; readonly limit: number } {
+function parseOrderBy(words: readonly ByteString[]): {
+  readonly isAscending: boolean;
+  readonly limit: number;
+} {
   if (!isKeyword(words[0], 'KEY-COUNT')) throw NO_METRIC;
   let limit = SLOT_COUNT;
   let isAscending = false;
@@ -56,7 +59,7 @@ function orderOf(words: readonly ByteString[]): { readonly isAscending: boolean;
   return { isAscending, limit };
 }
 
-export const flushSlot: ClusterHandler = ({ core, step, words: [slot, how, ...others] }) => {
+export const flushSlot: ClusterHandler = ({ core, step, args: [slot, how, ...others] }) => {
   const wanted = slotArg(slot as ByteString);
   if (others.length > 0 || (how !== undefined && !isKeyword(how, 'ASYNC') && !isKeyword(how, 'SYNC')))
     throw SYNTAX;

@@ -3,29 +3,29 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { wrongArity } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
-import { slotArg, slotList, slotRanges } from '../../core/command/slot-argument.ts';
-import { bumpConfigEpoch, follow } from '../gossip/claim.ts';
-import { updateHealth } from '../gossip/health.ts';
+import { parseSlotList, parseSlotRanges, slotArg } from '../../core/command/slot-argument.ts';
+import { becomeReplicaOf, bumpConfigEpoch } from '../gossip/claim.ts';
+import { updateClusterHealth } from '../gossip/health.ts';
 import { isMaster, type Member } from '../state/member.ts';
-import type { Step } from '../state/step.ts';
+import type { ClusterStep } from '../state/step.ts';
 import type { ClusterHandler, ClusterRequest } from './request.ts';
 
 const NOT_EMPTY = new ErrorReply('ERR DB must be empty to perform CLUSTER FLUSHSLOTS.');
 const ONLY_MASTERS = new ErrorReply('ERR Please use SETSLOT only with masters.');
-const NO_MASTER = new ErrorReply('ERR Target node is not a master');
+const NOT_A_MASTER = new ErrorReply('ERR Target node is not a master');
 const UNKNOWN_ACTION = new ErrorReply(
   'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP',
 );
 const error = (text: string): ErrorReply => new ErrorReply(`ERR ${text}`);
 
-type ReadSlots = (words: readonly ByteString[]) => readonly number[];
+type SlotListParser = (words: readonly ByteString[]) => readonly number[];
 
 const addSlotsHandler =
-  (read: ReadSlots): ClusterHandler =>
-  ({ step, words }) => {
+  (read: SlotListParser): ClusterHandler =>
+  ({ step, args }) => {
     const { state } = step;
-    const slots = read(words);
-    checkEach(slots, (slot) => state.owners.of(slot) !== undefined && `Slot ${slot} is already busy`);
+    const slots = read(args);
+    validateSlots(slots, (slot) => state.owners.of(slot) !== undefined && `Slot ${slot} is already busy`);
     for (const slot of slots) {
       state.importing.delete(slot);
       state.assign(slot, state.myself);
@@ -36,11 +36,14 @@ const addSlotsHandler =
   };
 
 const deleteSlotsHandler =
-  (read: ReadSlots): ClusterHandler =>
-  ({ step, words }) => {
+  (read: SlotListParser): ClusterHandler =>
+  ({ step, args }) => {
     const { state } = step;
-    const slots = read(words);
-    checkEach(slots, (slot) => state.owners.of(slot) === undefined && `Slot ${slot} is already unassigned`);
+    const slots = read(args);
+    validateSlots(
+      slots,
+      (slot) => state.owners.of(slot) === undefined && `Slot ${slot} is already unassigned`,
+    );
     for (const slot of slots) state.assign(slot, undefined);
     return OK;
   };
@@ -49,7 +52,7 @@ const deleteSlotsHandler =
  * Validates all slots before any is changed. @throws ErrorReply for the first slot that has a problem or is listed
  * twice
  */
-function checkEach(slots: readonly number[], problemOf: (slot: number) => string | false): void {
+function validateSlots(slots: readonly number[], problemOf: (slot: number) => string | false): void {
   const seen = new Set<number>();
   for (const slot of slots) {
     const problem = problemOf(slot);
@@ -59,17 +62,17 @@ function checkEach(slots: readonly number[], problemOf: (slot: number) => string
   }
 }
 
-function rangesFor(name: string): ReadSlots {
+function createRangeParser(name: string): SlotListParser {
   return (words) => {
     if (words.length % 2 === 1) throw wrongArity(`cluster|${name}`);
-    return slotRanges(words);
+    return parseSlotRanges(words);
   };
 }
 
-export const addSlots = addSlotsHandler(slotList);
-export const addSlotsRange = addSlotsHandler(rangesFor('addslotsrange'));
-export const deleteSlots = deleteSlotsHandler(slotList);
-export const deleteSlotsRange = deleteSlotsHandler(rangesFor('delslotsrange'));
+export const addSlots = addSlotsHandler(parseSlotList);
+export const addSlotsRange = addSlotsHandler(createRangeParser('addslotsrange'));
+export const deleteSlots = deleteSlotsHandler(parseSlotList);
+export const deleteSlotsRange = deleteSlotsHandler(createRangeParser('delslotsrange'));
 
 export const flushSlots: ClusterHandler = ({ step, core }) => {
   if (core.keyspace.databases[0]?.size !== 0) throw NOT_EMPTY;
@@ -80,49 +83,48 @@ export const flushSlots: ClusterHandler = ({ step, core }) => {
 };
 
 export const setSlot: ClusterHandler = (request) => {
-  const { step, words } = request;
+  const { step, args } = request;
   const { state } = step;
   if (!isMaster(state.myself)) throw ONLY_MASTERS;
-  const slot = slotArg(words[0] as ByteString);
-  const action = words[1]?.toLowerCase() ?? '';
-  if (action === 'stable' && words.length === 2) {
+  const slot = slotArg(args[0] as ByteString);
+  const action = args[1]?.toLowerCase() ?? '';
+  if (action === 'stable' && args.length === 2) {
     state.migrating.delete(slot);
     state.importing.delete(slot);
     return OK;
   }
-  const act = words.length === 3 ? ACTIONS.get(action) : undefined;
+  const act = args.length === 3 ? SETSLOT_ACTIONS.get(action) : undefined;
   if (act === undefined) throw UNKNOWN_ACTION;
-  act(request, slot, words[2] as ByteString);
+  act(request, slot, args[2] as ByteString);
   return OK;
 };
 
-const ACTIONS: ReadonlyMap<string, (request: ClusterRequest, slot: number, id: ByteString) => void> = new Map(
-  [
-    ['migrating', migrate],
-    ['importing', importSlot],
+const SETSLOT_ACTIONS: ReadonlyMap<string, (request: ClusterRequest, slot: number, id: ByteString) => void> =
+  new Map([
+    ['migrating', markSlotMigrating],
+    ['importing', markSlotImporting],
     ['node', assignSlotToNode],
-  ],
-);
+  ]);
 
-function migrate({ step: { state } }: ClusterRequest, slot: number, id: ByteString): void {
+function markSlotMigrating({ step: { state } }: ClusterRequest, slot: number, id: ByteString): void {
   if (state.owners.of(slot) !== state.myself) throw error(`I'm not the owner of hash slot ${slot}`);
-  state.migrating.set(slot, masterNamed(state.members.get(id), `I don't know about node ${id}`).id);
+  state.migrating.set(slot, requireMaster(state.members.get(id), `I don't know about node ${id}`).id);
 }
 
-function importSlot({ step: { state } }: ClusterRequest, slot: number, id: ByteString): void {
+function markSlotImporting({ step: { state } }: ClusterRequest, slot: number, id: ByteString): void {
   if (state.owners.of(slot) === state.myself) throw error(`I'm already the owner of hash slot ${slot}`);
-  state.importing.set(slot, masterNamed(state.members.get(id), `I don't know about node ${id}`).id);
+  state.importing.set(slot, requireMaster(state.members.get(id), `I don't know about node ${id}`).id);
 }
 
-function masterNamed(member: Member | undefined, unknown: string): Member {
+function requireMaster(member: Member | undefined, unknown: string): Member {
   if (member === undefined) throw error(unknown);
-  if (!isMaster(member)) throw NO_MASTER;
+  if (!isMaster(member)) throw NOT_A_MASTER;
   return member;
 }
 
 function assignSlotToNode({ step }: ClusterRequest, slot: number, id: ByteString): void {
   const { state } = step;
-  const owner = masterNamed(state.members.get(id), `Unknown node ${id}`);
+  const owner = requireMaster(state.members.get(id), `Unknown node ${id}`);
   const wasMine = state.owners.of(slot) === state.myself;
   const keys = step.data.countKeys(slot);
   if (wasMine && owner !== state.myself && keys > 0)
@@ -132,7 +134,7 @@ function assignSlotToNode({ step }: ClusterRequest, slot: number, id: ByteString
   if (keys === 0) state.migrating.delete(slot);
   state.assign(slot, owner);
   const isLeftEmpty = wasMine && owner !== state.myself && state.myself.slots.size === 0;
-  if (isLeftEmpty && state.settings.allowsReplicaMigration) follow(step, owner);
+  if (isLeftEmpty && state.settings.allowsReplicaMigration) becomeReplicaOf(step, owner);
   if (owner === state.myself && state.importing.delete(slot)) announceImport(step);
   refreshClusterState(step);
 }
@@ -141,15 +143,15 @@ function assignSlotToNode({ step }: ClusterRequest, slot: number, id: ByteString
  * Recomputes the cluster state immediately. `redis-cli --cluster fix` unassigns a slot, reassigns it and moves keys
  * straight away, so it would fail if a tick in between left the cluster marked as down.
  */
-function refreshClusterState(step: Step): void {
-  if (!step.state.isOk) updateHealth(step);
+function refreshClusterState(step: ClusterStep): void {
+  if (!step.state.isOk) updateClusterHealth(step);
 }
 
 /**
  * After importing a slot, takes a new config epoch and broadcasts it, so that the other nodes accept this node's claim
  * to the slot.
  */
-function announceImport(step: Step): void {
+function announceImport(step: ClusterStep): void {
   bumpConfigEpoch(step);
   step.mustAnnounce = true;
 }

@@ -16,20 +16,20 @@ import * as slots from './slots.ts';
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_COUNT = new ErrorReply('ERR Invalid slot or number of keys');
 
-const countKeysInSlot: ClusterHandler = ({ step, words }) => {
-  const slot = integerArg(words[0] as ByteString);
+const countKeysInSlot: ClusterHandler = ({ step, args }) => {
+  const slot = integerArg(args[0] as ByteString);
   if (slot < 0 || slot >= SLOT_COUNT) throw INVALID_SLOT;
   return step.data.countKeys(slot);
 };
 
-const getKeysInSlot: ClusterHandler = ({ step, words }) => {
-  const slot = integerArg(words[0] as ByteString);
-  const count = integerArg(words[1] as ByteString);
+const getKeysInSlot: ClusterHandler = ({ step, args }) => {
+  const slot = integerArg(args[0] as ByteString);
+  const count = integerArg(args[1] as ByteString);
   if (slot < 0 || slot >= SLOT_COUNT || count < 0) throw INVALID_COUNT;
   return step.data.newestKeys(slot, count);
 };
 
-const countFailureReports: ClusterHandler = ({ step, words: [id] }) => {
+const countFailureReports: ClusterHandler = ({ step, args: [id] }) => {
   const member = step.state.members.get(id as ByteString);
   if (member === undefined) throw new ErrorReply(`ERR Unknown node ${id}`);
   return countReports(step, member);
@@ -52,7 +52,7 @@ export const CLUSTER_HANDLERS: ReadonlyMap<string, ClusterHandler> = new Map<str
   ['getslotmigrations', getSlotMigrations],
   ['help', () => helpText('CLUSTER', HELP_LINES)],
   ['info', describe.info],
-  ['keyslot', ({ words }) => hashSlotOf(words[0] as ByteString)],
+  ['keyslot', ({ args }) => hashSlotOf(args[0] as ByteString)],
   ['links', describe.links],
   ['meet', membership.meet],
   ['migrateslots', migrateSlots],

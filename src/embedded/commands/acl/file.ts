@@ -2,7 +2,7 @@
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminRow } from './row.ts';
+import { adminSpec } from './row.ts';
 import { disconnectDeletedUser } from './user.ts';
 
 const NO_FILE = new ErrorReply(
@@ -13,7 +13,7 @@ const NOT_SAVED = new ErrorReply(
 );
 
 export const load = command(
-  { ...adminRow, name: 'load', summary: 'Reloads the users from the ACL file.', arity: 2, syntax: '' },
+  { ...adminSpec, name: 'load', summary: 'Reloads the users from the ACL file.', arity: 2, syntax: '' },
   (ctx) => {
     const { files, users, clients } = ctx.server;
     const { sessions } = clients;
@@ -28,7 +28,7 @@ export const load = command(
 );
 
 export const save = command(
-  { ...adminRow, name: 'save', summary: 'Writes the users to the ACL file.', arity: 2, syntax: '' },
+  { ...adminSpec, name: 'save', summary: 'Writes the users to the ACL file.', arity: 2, syntax: '' },
   ({ server }) => {
     if (server.files?.saveUsers === undefined) throw rewordForProduct(server.compat, NO_FILE);
     try {

@@ -1,6 +1,6 @@
 /** ACL WHOAMI, CAT, GENPASS, LOG, DRYRUN. */
 import { bytes } from '../../../base/bytes.ts';
-import { tooManyArguments } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError } from '../../../base/error-reply.ts';
 import { Double, ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { findDenial } from '../../core/acl/access.ts';
 import type { LogEntry } from '../../core/acl/denial-log.ts';
@@ -9,7 +9,7 @@ import { CATEGORIES } from '../../core/command/category.ts';
 import { arg, fitsArity } from '../../core/command/command.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminRow, unrestrictedRow } from './row.ts';
+import { adminSpec, unrestrictedSpec } from './row.ts';
 
 const MAX_BITS = 4096;
 const BITS_OUT_OF_RANGE = new ErrorReply(
@@ -20,7 +20,7 @@ const DEFAULT_LOG_COUNT = 10;
 
 export const whoami = command(
   {
-    ...unrestrictedRow,
+    ...unrestrictedSpec,
     name: 'whoami',
     summary: 'Returns the user that this connection is authenticated as.',
     arity: 2,
@@ -31,14 +31,14 @@ export const whoami = command(
 
 export const cat = command(
   {
-    ...unrestrictedRow,
+    ...unrestrictedSpec,
     name: 'cat',
     summary: 'Returns the command categories, or the commands in one category.',
     arity: -2,
     syntax: '[categoryname]',
   },
   ({ server }, argv) => {
-    if (argv.length > 3) throw tooManyArguments('acl', argv[1]);
+    if (argv.length > 3) throw subcommandSyntaxError('acl', argv[1]);
     if (argv.length === 2)
       return CATEGORIES.flatMap((name) =>
         name === 'string' && server.compat.listsArrayCategory ? [name, 'array'] : name,
@@ -52,14 +52,14 @@ export const cat = command(
 
 export const genpass = command(
   {
-    ...unrestrictedRow,
+    ...unrestrictedSpec,
     name: 'genpass',
     summary: 'Generates a secure random password.',
     arity: -2,
     syntax: '[bits]',
   },
   ({ world }, argv) => {
-    if (argv.length > 3) throw tooManyArguments('acl', argv[1]);
+    if (argv.length > 3) throw subcommandSyntaxError('acl', argv[1]);
     const bits = argv.length === 3 ? integerArg(arg(argv, 2)) : 256;
     if (bits <= 0 || bits > MAX_BITS) throw BITS_OUT_OF_RANGE;
     const digits = Math.ceil(bits / 4);
@@ -69,14 +69,14 @@ export const genpass = command(
 
 export const log = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'log',
     summary: 'Returns recently denied requests, or clears that log.',
     arity: -2,
     syntax: '[operation(count|RESET)]',
   },
   ({ server }, argv) => {
-    if (argv.length > 3) throw tooManyArguments('acl', argv[1]);
+    if (argv.length > 3) throw subcommandSyntaxError('acl', argv[1]);
     const { users } = server;
     if (argv.length === 3 && isKeyword(argv[2], 'RESET')) {
       users.log.clear();
@@ -125,7 +125,7 @@ function idAndTimestampFields({ id, firstAtMs, atMs }: LogEntry): readonly Reply
 
 export const dryrun = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'dryrun',
     summary: 'Checks whether a user may run a command, without running it.',
     since: '7.0.0',

@@ -2,7 +2,7 @@
 import type { CommandSpec } from '../../core/command/command.ts';
 
 /** Metadata for the subcommands that manage users. */
-export const adminRow = {
+export const adminSpec = {
   group: 'server',
   since: '6.0.0',
   complexity: 'O(n) where n is the number of users or rules.',
@@ -11,8 +11,8 @@ export const adminRow = {
 } as const satisfies Partial<CommandSpec>;
 
 /** Metadata for the subcommands that every user may call. */
-export const unrestrictedRow = {
-  ...adminRow,
+export const unrestrictedSpec = {
+  ...adminSpec,
   flags: 'noscript loading stale',
   acl: 'slow',
 } as const satisfies Partial<CommandSpec>;

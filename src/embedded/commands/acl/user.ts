@@ -8,14 +8,14 @@ import type { Session } from '../../core/client/session.ts';
 import { positionsFrom } from '../../core/observe/redaction.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminRow } from './row.ts';
+import { adminSpec } from './row.ts';
 
 const BAD_NAME = new ErrorReply("ERR Usernames can't contain spaces or null characters");
 const CANNOT_REMOVE_DEFAULT = new ErrorReply("ERR The 'default' user cannot be removed");
 
 export const setuser = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'setuser',
     summary: 'Creates a user or changes its permissions.',
     arity: -3,
@@ -71,7 +71,7 @@ function applyToConnections(ctx: Context, user: User, before: readonly Selector[
   for (const session of [...ctx.server.clients.sessions.values()]) {
     if (session.user !== user) continue;
     session.refreshGuard();
-    if (isNarrower && hasForbiddenSubscription(session, user)) close(ctx, session);
+    if (isNarrower && hasForbiddenSubscription(session, user)) closeSession(ctx, session);
   }
 }
 
@@ -85,13 +85,13 @@ function hasForbiddenSubscription(session: Session, user: User): boolean {
 }
 
 /** Closes a connection. The caller's own connection is only closed after its reply has been sent. */
-function close(ctx: Context, session: Session): void {
+function closeSession(ctx: Context, session: Session): void {
   session.peer.close({ flush: session === ctx.session });
 }
 
 export const deluser = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'deluser',
     summary: 'Deletes users and closes their connections.',
     arity: -3,
@@ -115,12 +115,12 @@ export function disconnectDeletedUser(ctx: Context, session: Session): void {
   session.user = users.default;
   session.authenticated = users.default.isOpen;
   session.refreshGuard();
-  close(ctx, session);
+  closeSession(ctx, session);
 }
 
 export const getuser = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'getuser',
     summary: 'Returns the permissions of a user.',
     arity: 3,
@@ -160,11 +160,11 @@ function selectorReply(selector: Selector): Reply[] {
 }
 
 export const list = command(
-  { ...adminRow, name: 'list', summary: 'Returns all users in ACL rule format.', arity: 2, syntax: '' },
+  { ...adminSpec, name: 'list', summary: 'Returns all users in ACL rule format.', arity: 2, syntax: '' },
   ({ server }) => server.users.all.map((user) => bytes(`user ${user.name} ${user.describe()}`)),
 );
 
 export const users = command(
-  { ...adminRow, name: 'users', summary: 'Returns the names of all users.', arity: 2, syntax: '' },
+  { ...adminSpec, name: 'users', summary: 'Returns the names of all users.', arity: 2, syntax: '' },
   ({ server }) => server.users.all.map(({ name }) => name),
 );

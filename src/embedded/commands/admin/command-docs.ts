@@ -1,13 +1,13 @@
 /** Formats a command's metadata for COMMAND DOCS. */
 import { bytes } from '../../../base/bytes.ts';
 import { EMPTY_ARRAY, MapReply, type Reply, SetReply, Status } from '../../../base/reply.ts';
-import { includesFeature, type Origin, type Release } from '../../compat/release.ts';
+import { type IntroducedIn, includesFeature, type Release } from '../../compat/release.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { type Argument, readSyntax } from '../../core/command/syntax.ts';
 
 /** Redis 8.0 has no documentation for the commands of its vector set module, and only returns these fields. */
 const MODULE_COMMAND_DOCS = ['group', 'module', 'module', 'vectorset'].map(bytes);
-const MODULE_DOCS_SINCE: Origin = { since: '8.8.0' };
+const MODULE_DOCS_SINCE: IntroducedIn = { since: '8.8.0' };
 
 /** Builds a command's entry in COMMAND DOCS. */
 export function commandDocs(command: Command, release: Release | undefined): Reply {
@@ -18,7 +18,7 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
     bytes('summary'),
     bytes(command.summary),
     bytes('since'),
-    bytes(shownSince(command, release) ?? ''),
+    bytes(reportedSinceVersion(command, release) ?? ''),
     ...(isModule ? MODULE_COMMAND_DOCS : [bytes('group'), bytes(command.group)]),
   ];
   if (command.complexity !== '' && !isModule) fields.push(bytes('complexity'), bytes(command.complexity));
@@ -28,13 +28,15 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
   if (deprecated !== undefined)
     fields.push(bytes('deprecated_since'), bytes(deprecated[0]), bytes('replaced_by'), bytes(deprecated[1]));
   const args = readSyntax(command);
-  const history = [...newArguments(args, release), ...(command.history ?? [])].toSorted((one, other) =>
-    one.localeCompare(other, 'en', { numeric: true }),
+  const history = [...describeAddedArguments(args, release), ...(command.history ?? [])].toSorted(
+    (one, other) => one.localeCompare(other, 'en', { numeric: true }),
   );
   if (history.length > 0)
     fields.push(
       bytes('history'),
-      new SetReply(history.map((each): Reply => [versionIn(each), bytes(each.slice(each.indexOf(' ') + 1))])),
+      new SetReply(
+        history.map((each): Reply => [versionOfHistoryNote(each), bytes(each.slice(each.indexOf(' ') + 1))]),
+      ),
     );
   if (args.length > 0) fields.push(bytes('arguments'), argumentReplies(args, release));
   if (command.subcommands !== undefined)
@@ -48,14 +50,14 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
 }
 
 const status = (text: string): Status => new Status(bytes(text));
-const versionIn = (change: string): Reply => bytes(change.slice(0, change.indexOf(' ')));
+const versionOfHistoryNote = (change: string): Reply => bytes(change.slice(0, change.indexOf(' ')));
 
 /** Generates `history` notes for the arguments that later versions added to a command. */
-function newArguments(all: readonly Argument[], release: Release | undefined): readonly string[] {
+function describeAddedArguments(all: readonly Argument[], release: Release | undefined): readonly string[] {
   const found = new Map<string, string[]>();
   const collect = (args: readonly Argument[], from: string | undefined): void => {
     for (const each of argumentsInRelease(args, release)) {
-      const since = shownSince(each, release) ?? from;
+      const since = reportedSinceVersion(each, release) ?? from;
       const { token, name, parts = [] } = each;
       const isNamed = token !== undefined || parts.length === 0;
       if (since !== undefined && isNamed)
@@ -72,7 +74,7 @@ function argumentsInRelease(args: readonly Argument[], release: Release | undefi
 }
 
 /** The version from which COMMAND DOCS includes `display_text`. */
-const DISPLAY_TEXT_SINCE: Origin = { since: '7.2.0' };
+const DISPLAY_TEXT_SINCE: IntroducedIn = { since: '7.2.0' };
 
 function argumentReplies(args: readonly Argument[], release: Release | undefined): readonly Reply[] {
   return argumentsInRelease(args, release).map((each) => argumentReply(each, release));
@@ -80,7 +82,7 @@ function argumentReplies(args: readonly Argument[], release: Release | undefined
 
 function argumentReply(argument: Argument, release: Release | undefined): Reply {
   const { name, display = name, type, keySpec, token, deprecatedSince, flags, parts } = argument;
-  const since = shownSince(argument, release);
+  const since = reportedSinceVersion(argument, release);
   const fields: Reply[] = [bytes('name'), bytes(name), bytes('type'), bytes(type)];
   if (parts === undefined && release !== undefined && includesFeature(release, DISPLAY_TEXT_SINCE))
     fields.push(bytes('display_text'), bytes(display));
@@ -95,6 +97,9 @@ function argumentReply(argument: Argument, release: Release | undefined): Reply 
 }
 
 /** Returns the `since` version to report. Valkey reports its own version, except for features inherited from Redis. */
-function shownSince({ since, valkeySince }: Origin, release: Release | undefined): string | undefined {
+function reportedSinceVersion(
+  { since, valkeySince }: IntroducedIn,
+  release: Release | undefined,
+): string | undefined {
   return release?.product === 'valkey' ? (valkeySince ?? since) : since || valkeySince;
 }

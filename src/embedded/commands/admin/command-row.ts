@@ -6,7 +6,7 @@ import { type Command, FLAGS } from '../../core/command/command.ts';
 import type { KeySpec } from '../../core/command/key-spec.ts';
 
 /** Flags that COMMAND INFO does not show. */
-const HIDDEN = new Set(['may_replicate']);
+const HIDDEN_FLAGS = new Set(['may_replicate']);
 
 const status = (text: string): Status => new Status(bytes(text));
 
@@ -14,10 +14,10 @@ const status = (text: string): Status => new Status(bytes(text));
  * Builds the ten-element reply of COMMAND INFO. For a command without subcommands, Redis returns an empty set as the
  * last element.
  */
-export function commandRow(command: Command, compat: Pick<Differences, 'listsNoSubcommands'>): Reply {
-  const { first, last, step } = legacyRange(command.keys);
+export function commandInfoReply(command: Command, compat: Pick<Differences, 'listsNoSubcommands'>): Reply {
+  const { first, last, step } = legacyKeyRange(command.keys);
   return [
-    shownName(command),
+    displayName(command),
     command.arity,
     new SetReply(flagNames(command).map(status)),
     first,
@@ -26,18 +26,22 @@ export function commandRow(command: Command, compat: Pick<Differences, 'listsNoS
     new SetReply((command.acl.match(/\S+/g) ?? []).map((category) => status(`@${category}`))),
     new SetReply((command.tips ?? []).map((tip) => bytes(tip))),
     new SetReply((command.keys ?? []).map(keySpecMap)),
-    command.subcommands?.map((each) => commandRow(each, compat)) ??
+    command.subcommands?.map((each) => commandInfoReply(each, compat)) ??
       (compat.listsNoSubcommands ? EMPTY_ARRAY : new SetReply([])),
   ];
 }
 
 function flagNames(command: Command): readonly string[] {
   const given = new Set(command.flags.split(' '));
-  return Object.keys(FLAGS).filter((flag) => given.has(flag) && !HIDDEN.has(flag));
+  return Object.keys(FLAGS).filter((flag) => given.has(flag) && !HIDDEN_FLAGS.has(flag));
 }
 
 /** First key, last key and step, as COMMAND INFO showed them before key specifications existed. */
-function legacyRange(specs: readonly KeySpec[] | undefined): { first: number; last: number; step: number } {
+function legacyKeyRange(specs: readonly KeySpec[] | undefined): {
+  first: number;
+  last: number;
+  step: number;
+} {
   const spec = specs?.[0];
   if (spec === undefined || spec.begin.kind !== 'index' || spec.find.kind !== 'range')
     return { first: 0, last: 0, step: 0 };
@@ -67,9 +71,9 @@ function keySpecMap(spec: KeySpec): Reply {
     bytes('flags'),
     new SetReply(keyFlags(spec.flags)),
     bytes('begin_search'),
-    typedSpecMap(spec.begin.kind, beginFields(spec)),
+    typedSpecMap(spec.begin.kind, beginSearchFields(spec)),
     bytes('find_keys'),
-    typedSpecMap(spec.find.kind, findFields(spec)),
+    typedSpecMap(spec.find.kind, findKeysFields(spec)),
   ]);
 }
 
@@ -77,13 +81,13 @@ function typedSpecMap(type: string, fields: readonly Reply[]): Reply {
   return new MapReply([bytes('type'), bytes(type), bytes('spec'), new MapReply(fields)]);
 }
 
-function beginFields({ begin }: KeySpec): readonly Reply[] {
+function beginSearchFields({ begin }: KeySpec): readonly Reply[] {
   if (begin.kind === 'index') return [bytes('index'), begin.index];
   if (begin.kind === 'unknown') return [];
   return [bytes('keyword'), bytes(begin.keyword), bytes('startfrom'), begin.startFrom];
 }
 
-function findFields({ find }: KeySpec): readonly Reply[] {
+function findKeysFields({ find }: KeySpec): readonly Reply[] {
   if (find.kind === 'range')
     return [bytes('lastkey'), find.lastKey, bytes('keystep'), find.step, bytes('limit'), find.limit];
   if (find.kind === 'unknown') return [];
@@ -98,6 +102,6 @@ function findFields({ find }: KeySpec): readonly Reply[] {
 }
 
 /** Returns a command's name as Redis displays it. Module commands are in uppercase. */
-export function shownName({ fullName, mask }: Command): ByteString {
+export function displayName({ fullName, mask }: Command): ByteString {
   return bytes((mask & FLAGS.module) === 0 ? fullName : fullName.toUpperCase());
 }

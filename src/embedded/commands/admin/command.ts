@@ -14,62 +14,62 @@ import {
   fitsArity,
 } from '../../core/command/command.ts';
 import { type KeySpec, keyPositions } from '../../core/command/key-spec.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { commandDocs } from './command-docs.ts';
-import { commandRow, keyFlags, shownName } from './command-row.ts';
+import { commandInfoReply, displayName, keyFlags } from './command-row.ts';
 
 const INVALID_COMMAND = new ErrorReply('ERR Invalid command specified');
 const NO_KEYS = new ErrorReply('ERR The command has no key arguments');
 const INVALID_COUNT = new ErrorReply('ERR Invalid number of arguments specified for command');
 const INVALID_ARGUMENTS = new ErrorReply('ERR Invalid arguments specified for command');
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '2.8.13',
   complexity: 'O(n) where n is the number of commands',
   flags: 'loading stale',
   acl: 'slow connection',
 } as const satisfies Partial<CommandSpec>;
-const UNORDERED = ['nondeterministic_output_order'];
+const UNORDERED_OUTPUT_TIPS = ['nondeterministic_output_order'];
 
-function allRows({ commands, compat }: Server): readonly Reply[] {
-  return [...commands.values()].map((each) => commandRow(each, compat));
+function allCommandInfoReplies({ commands, compat }: Server): readonly Reply[] {
+  return [...commands.values()].map((each) => commandInfoReply(each, compat));
 }
 
 const count = command(
-  { ...row, name: 'count', summary: 'Counts the commands.', complexity: 'O(1)', arity: 2, syntax: '' },
+  { ...baseSpec, name: 'count', summary: 'Counts the commands.', complexity: 'O(1)', arity: 2, syntax: '' },
   ({ server }) => server.commands.size,
 );
 
 const info = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'info',
     summary: 'Returns the arity, flags and key positions of commands.',
     arity: -2,
-    tips: UNORDERED,
+    tips: UNORDERED_OUTPUT_TIPS,
     syntax: '[command-name ...]',
     history: ['7.0.0 Describes all commands if no names are given.'],
   },
   ({ server }, argv) => {
-    if (argv.length === 2) return allRows(server);
+    if (argv.length === 2) return allCommandInfoReplies(server);
     return argv.slice(2).map((name) => {
       const found = server.commands.withFullName(name);
-      return found === undefined ? null : commandRow(found, server.compat);
+      return found === undefined ? null : commandInfoReply(found, server.compat);
     });
   },
 );
 
 const docs = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'docs',
     summary: 'Returns the documentation of commands.',
     since: '7.0.0',
     arity: -2,
-    tips: UNORDERED,
+    tips: UNORDERED_OUTPUT_TIPS,
     syntax: '[command-name ...]',
   },
   ({ server }, argv) => {
@@ -78,22 +78,22 @@ const docs = command(
         ? [...server.commands.values()]
         : argv.slice(2).flatMap((name) => server.commands.withFullName(name) ?? []);
     return new MapReply(
-      wanted.flatMap((each): Reply[] => [shownName(each), commandDocs(each, server.compat.release)]),
+      wanted.flatMap((each): Reply[] => [displayName(each), commandDocs(each, server.compat.release)]),
     );
   },
 );
 
 const list = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'list',
     summary: 'Lists the names of commands.',
     since: '7.0.0',
     arity: -2,
-    tips: UNORDERED,
+    tips: UNORDERED_OUTPUT_TIPS,
     syntax: '[FILTERBY filterby(MODULE module-name|ACLCAT category|PATTERN pattern)]',
   },
-  ({ server }, argv) => filterCommands(server, argv).map(shownName),
+  ({ server }, argv) => filterCommands(server, argv).map(displayName),
 );
 
 /** Returns the commands that match the filter of COMMAND LIST. @throws ErrorReply for a syntax error */
@@ -117,8 +117,8 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
   if (found === undefined) throw INVALID_COMMAND;
   if (found.keys === undefined || found.keys.every(({ flags }) => flags === 'not_key')) throw NO_KEYS;
   if (!fitsArity(found.arity, request.length)) throw INVALID_COUNT;
-  if (found.keys.some((spec) => isUnbalanced(spec, request))) throw INVALID_ARGUMENTS;
-  const loose = readLooseCount(found.keys, request);
+  if (found.keys.some((spec) => hasUnbalancedStreams(spec, request))) throw INVALID_ARGUMENTS;
+  const loose = parseLenientKeyCount(found.keys, request);
   const keys: { key: ByteString; flags: string }[] = [];
   for (const spec of loose?.specs ?? found.keys) {
     const positions = keyPositions([spec], loose?.request ?? request);
@@ -135,7 +135,7 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
  * Whether an XREAD request has different numbers of keys and IDs. Only versions that mark the key spec as INCOMPLETE
  * check this.
  */
-function isUnbalanced({ begin, flags }: KeySpec, request: readonly ByteString[]): boolean {
+function hasUnbalancedStreams({ begin, flags }: KeySpec, request: readonly ByteString[]): boolean {
   if (begin.kind !== 'keyword' || begin.keyword !== 'STREAMS' || !flags.includes('INCOMPLETE')) return false;
   const at = request.findIndex((argument, i) => i >= begin.startFrom && isKeyword(argument, 'STREAMS'));
   return at >= 0 && (request.length - at - 1) % 2 === 1;
@@ -145,7 +145,7 @@ function isUnbalanced({ begin, flags }: KeySpec, request: readonly ByteString[])
  * Handles a malformed key count, such as `01` or `2x`. Redis then falls back to a lenient parser, which reads the
  * leading digits, reports no flags and lists the destination key last. Returns undefined for a well-formed count.
  */
-function readLooseCount(
+function parseLenientKeyCount(
   specs: readonly KeySpec[],
   request: readonly ByteString[],
 ): { readonly specs: readonly KeySpec[]; readonly request: readonly ByteString[] } | undefined {
@@ -170,7 +170,7 @@ function allowsNoKeys(command: Command): boolean {
 
 const getkeys = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getkeys',
     summary: 'Returns the key arguments of a command.',
     arity: -4,
@@ -181,7 +181,7 @@ const getkeys = command(
 
 const getkeysandflags = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getkeysandflags',
     summary: 'Returns the key arguments of a command, and how it accesses each one.',
     since: '7.0.0',
@@ -209,15 +209,15 @@ const help = helpCommand('COMMAND', { group: 'server', acl: 'slow connection', s
   '    Return the key arguments of a command, and how it accesses each one.',
 ]);
 
-export const commandCommand = container(
+export const commandCommand = containerCommand(
   {
-    ...row,
+    ...baseSpec,
     name: 'command',
     summary: 'Returns the command table.',
     arity: -1,
-    tips: UNORDERED,
+    tips: UNORDERED_OUTPUT_TIPS,
     syntax: '',
     subcommands: [count, info, docs, list, getkeys, getkeysandflags, help],
   },
-  ({ server }) => allRows(server),
+  ({ server }) => allCommandInfoReplies(server),
 );

@@ -14,15 +14,15 @@ import {
   formatParameter,
   immutabilityError,
   type Parameter,
-  readParameter,
+  parseParameterValue,
 } from '../../core/parameter/parameter.ts';
 import { findParameterOf, parameterNamesOf } from '../../core/parameter/parameter-table.ts';
 import type { Value } from '../../core/parameter/parameter-type.ts';
 import type { Context } from '../../core/run/context.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
-import { canMove, movePorts, type PortMoves, requiredPortMoves } from './move-ports.ts';
+import { canRebind, type PortRebinds, rebindPorts, requiredPortRebinds } from './move-ports.ts';
 
 const NO_CONFIG_FILE = new ErrorReply('ERR The server is running without a config file');
 
@@ -31,11 +31,11 @@ const CANNOT_WAIT = new ErrorReply(
 );
 
 /** Parameters that contain credentials, which MONITOR and the slow log redact. */
-const SECRET = /^(requirepass|masterauth|masteruser|tls-(client-)?key-file-pass)$/i;
+const SECRET_PARAMETER_PATTERN = /^(requirepass|masterauth|masteruser|tls-(client-)?key-file-pass)$/i;
 
 type Assignments = ReadonlyMap<Parameter, Value>;
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '2.0.0',
   complexity: 'O(n) where n is the number of parameters',
@@ -45,7 +45,7 @@ const row = {
 
 const get = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'get',
     summary: 'Returns the configuration parameters that match a pattern.',
     arity: -3,
@@ -75,22 +75,23 @@ function matchingNames(server: Server, pattern: ByteString): readonly ByteString
 
 const set = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'set',
     summary: 'Sets configuration parameters atomically.',
     arity: -4,
     tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     syntax: 'parameter_value(parameter value) ...',
     history: ['7.0.0 Accepts multiple parameters.'],
-    secretsIn: (argv) => argv.flatMap((argument, i) => (SECRET.test(argument) && i % 2 === 0 ? [i + 1] : [])),
+    secretsIn: (argv) =>
+      argv.flatMap((argument, i) => (SECRET_PARAMETER_PATTERN.test(argument) && i % 2 === 0 ? [i + 1] : [])),
   },
   (ctx, argv) => {
     if (argv.length % 2 !== 0) throw SYNTAX;
     const { server } = ctx;
     const assignments = readAssignments(ctx, argv);
-    const moves = requiredPortMoves(server, assignments);
+    const moves = requiredPortRebinds(server, assignments);
     if (moves.size > 0) return assignAndRebind(ctx, assignments, moves);
-    assign(server, assignments);
+    applyAssignments(server, assignments);
     return OK;
   },
 );
@@ -99,25 +100,25 @@ const set = command(
  * Applies settings that change the listening port or address. Other clients wait until the change has succeeded or been
  * rolled back.
  */
-function assignAndRebind(ctx: Context, assignments: Assignments, moves: PortMoves): Outcome {
+function assignAndRebind(ctx: Context, assignments: Assignments, moves: PortRebinds): Outcome {
   const { server } = ctx;
   if (ctx.inScript || !ctx.session.mayBlock) throw CANNOT_WAIT;
   const { port, 'tls-port': tlsPort, bind } = server.config;
   const before = new Map([...assignments.keys()].map((each) => [each, currentValue(server.config, each)]));
-  assign(server, assignments);
-  const moved = movePorts(server, moves, { port, 'tls-port': tlsPort, bind });
+  applyAssignments(server, assignments);
+  const moved = rebindPorts(server, moves, { port, 'tls-port': tlsPort, bind });
   return createWaitingCommand(
     'config',
     server.world.monotonicMs(),
     moved.then((problem) => () => {
       if (problem === undefined) return OK;
-      assign(server, before);
-      return failure(bytes(problem.argument), problem.text);
+      applyAssignments(server, before);
+      return configSetError(bytes(problem.parameterName), problem.message);
     }),
   );
 }
 
-function assign(server: Server, assignments: Assignments): void {
+function applyAssignments(server: Server, assignments: Assignments): void {
   for (const [{ name }, value] of assignments) if (name === 'appendonly') toggleAof(server, value === true);
   applyCertificates(server, assignments);
   for (const [parameter, value] of assignments) applyParameter(server, parameter, value);
@@ -135,8 +136,8 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
     if (parameter === undefined)
       throw new ErrorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
     const lock = immutabilityError(parameter, mayChangeProtected);
-    if (lock !== undefined) throw failure(name, lock);
-    if (given.has(toLower(name))) throw failure(name, 'duplicate parameter');
+    if (lock !== undefined) throw configSetError(name, lock);
+    if (given.has(toLower(name))) throw configSetError(name, 'duplicate parameter');
     given.set(toLower(name), { parameter, text: arg(argv, i + 1) });
   }
   const assignments = new Map<Parameter, Value>();
@@ -145,13 +146,13 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
     // doesn't use them.
     const isFree = files?.applyCertificates !== undefined || config['tls-port'] === 0;
     const atStart =
-      canMove(listening, parameter.name) ||
+      canRebind(listening, parameter.name) ||
       (isTlsParameter(parameter) && parameter.fixedValue === undefined && isFree);
-    const parsed = readParameter(config, parameter, { text, atStart });
-    if ('problem' in parsed) throw failure(name as ByteString, parsed.problem);
+    const parsed = parseParameterValue(config, parameter, { text, atStart });
+    if ('problem' in parsed) throw configSetError(name as ByteString, parsed.problem);
     const clientLimit = files?.clientLimit ?? Number.POSITIVE_INFINITY;
     if (parameter.name === 'maxclients' && Number(parsed.value) > clientLimit)
-      throw failure(
+      throw configSetError(
         name as ByteString,
         `The operating system is not able to handle the specified number of clients, try with ${clientLimit}`,
       );
@@ -165,7 +166,7 @@ function toggleAof(server: Server, isOn: boolean): void {
   try {
     server.persistence.get()?.toggleAof(isOn);
   } catch (thrown) {
-    throw thrown instanceof ErrorReply ? failure(bytes('appendonly'), thrown.text.slice(4)) : thrown;
+    throw thrown instanceof ErrorReply ? configSetError(bytes('appendonly'), thrown.text.slice(4)) : thrown;
   }
 }
 
@@ -186,17 +187,17 @@ function applyCertificates(server: Server, assignments: Assignments): void {
   } catch (error) {
     Object.assign(config, before);
     server.log.write('warning', `Could not apply the TLS configuration: ${(error as Error).message}`);
-    throw failure(bytes(first[0].name), 'Unable to update TLS configuration. Check server logs.');
+    throw configSetError(bytes(first[0].name), 'Unable to update TLS configuration. Check server logs.');
   }
 }
 
-function failure(name: ByteString, problem: string): ErrorReply {
+function configSetError(name: ByteString, problem: string): ErrorReply {
   return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${problem}`);
 }
 
 const resetstat = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'resetstat',
     summary: 'Resets the statistics that INFO reports.',
     complexity: 'O(1)',
@@ -213,7 +214,7 @@ const resetstat = command(
 
 const rewrite = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'rewrite',
     summary: 'Writes the parameters to the configuration file.',
     since: '2.8.0',
@@ -242,8 +243,8 @@ const help = helpCommand('CONFIG', { group: 'server', acl: 'slow', since: '5.0.0
   '    Write the parameters to the configuration file.',
 ]);
 
-export const config = container({
-  ...row,
+export const config = containerCommand({
+  ...baseSpec,
   name: 'config',
   summary: 'Reads and changes the server configuration.',
   complexity: 'Depends on the subcommand',

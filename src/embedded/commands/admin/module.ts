@@ -2,14 +2,14 @@
 import { ErrorReply } from '../../../base/reply.ts';
 import { builtInModules } from '../../compat/built-in-module.ts';
 import type { Command, CommandSpec } from '../../core/command/command.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 
 const NOT_ALLOWED = new ErrorReply(
   'ERR MODULE command not allowed. If the enable-module-command option is set to "local", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.',
 );
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '4.0.0',
   complexity: 'O(1)',
@@ -20,14 +20,14 @@ const row = {
 type DisabledCommandSpec = Pick<CommandSpec, 'name' | 'summary' | 'arity' | 'syntax'> & Partial<CommandSpec>;
 
 function disabledCommand(own: DisabledCommandSpec): Command {
-  return command({ ...row, ...own }, () => {
+  return command({ ...baseSpec, ...own }, () => {
     throw NOT_ALLOWED;
   });
 }
 
 const list = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'list',
     summary: 'Lists the built-in modules.',
     flags: 'admin noscript',
@@ -43,8 +43,8 @@ const help = helpCommand('MODULE', { group: 'server', acl: 'slow', since: '5.0.0
   '    List the built-in modules. No others can be loaded.',
 ]);
 
-export const moduleCommand = container({
-  ...row,
+export const moduleCommand = containerCommand({
+  ...baseSpec,
   name: 'module',
   summary: 'Shows the built-in modules.',
   arity: -2,

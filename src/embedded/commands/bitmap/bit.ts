@@ -4,16 +4,25 @@ import { boundedArg } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { bufferOf, byteAt, readString, writeString } from '../../keyspace/value/string.ts';
+import {
+  byteAt,
+  lookUpStringForRead,
+  lookUpStringForWrite,
+  toStringBuffer,
+} from '../../keyspace/value/string.ts';
 import { offsetArg } from './offset.ts';
 
 const NOT_BIT = new ErrorReply('ERR bit is not an integer or out of range');
 
-const row = { group: 'bitmap', since: '2.2.0', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
+const baseSpec = {
+  group: 'bitmap',
+  since: '2.2.0',
+  complexity: 'O(1)',
+} as const satisfies Partial<CommandSpec>;
 
 export const setbit = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setbit',
     summary: 'Sets or clears one bit of a string, growing the string if necessary, and returns the old bit.',
     arity: 4,
@@ -27,8 +36,8 @@ export const setbit = command(
     const key = argv[1];
     const offset = offsetArg(ctx, argv[2]);
     const bit = boundedArg(argv[3], 0, 1, NOT_BIT);
-    const existing = writeString(ctx, key);
-    const buffer = bufferOf(existing);
+    const existing = lookUpStringForWrite(ctx, key);
+    const buffer = toStringBuffer(existing);
     const position = Math.floor(offset / 8);
     const shift = 7 - (offset % 8);
     const byte = buffer.byteAt(position);
@@ -44,7 +53,7 @@ export const setbit = command(
 
 export const getbit = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getbit',
     summary: 'Returns one bit of a string, or 0 if the offset is past its end.',
     arity: 3,
@@ -56,7 +65,7 @@ export const getbit = command(
   },
   (ctx, argv) => {
     const offset = offsetArg(ctx, argv[2]);
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     return value === undefined ? 0 : (byteAt(value, Math.floor(offset / 8)) >> (7 - (offset % 8))) & 1;
   },
 );

@@ -6,7 +6,7 @@ import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts'
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { byteAt, readString } from '../../keyspace/value/string.ts';
+import { byteAt, lookUpStringForRead } from '../../keyspace/value/string.ts';
 import {
   type FieldType,
   fieldTypeArg,
@@ -29,7 +29,7 @@ interface Operation {
   readonly overflow: Overflow;
 }
 
-const row = {
+const baseSpec = {
   group: 'bitmap',
   complexity: 'O(1) for each operation',
   arity: -2,
@@ -37,7 +37,7 @@ const row = {
 
 export const bitfield = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bitfield',
     summary: 'Reads, sets and increments integers of any width inside a string value.',
     since: '3.2.0',
@@ -47,7 +47,7 @@ export const bitfield = command(
       {
         ...keyAt(1, 'RW ACCESS UPDATE VARIABLE_FLAGS'),
         notes: 'This command allows both access and modification of the key',
-        flagsOf: (argv) => (onlyReads(argv) ? 'RO ACCESS' : 'RW ACCESS UPDATE'),
+        flagsOf: (argv) => (hasOnlyGetOperations(argv) ? 'RO ACCESS' : 'RW ACCESS UPDATE'),
       },
     ],
     syntax:
@@ -56,13 +56,15 @@ export const bitfield = command(
   (ctx, argv) => {
     const operations = readOperations(ctx, argv);
     const writes = operations.filter(({ kind }) => kind !== 'GET');
-    return writes.length === 0 ? readAll(ctx, argv, operations) : runAll(ctx, argv, operations);
+    return writes.length === 0
+      ? runGetOperations(ctx, argv, operations)
+      : runOperations(ctx, argv, operations);
   },
 );
 
 export const bitfieldRo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bitfield_ro',
     summary: 'Reads integers of any width inside a string value.',
     since: '6.0.0',
@@ -74,11 +76,11 @@ export const bitfieldRo = command(
   (ctx, argv) => {
     const operations = readOperations(ctx, argv);
     if (operations.some(({ kind }) => kind !== 'GET')) throw ONLY_GET;
-    return readAll(ctx, argv, operations);
+    return runGetOperations(ctx, argv, operations);
   },
 );
 
-function onlyReads(argv: readonly string[]): boolean {
+function hasOnlyGetOperations(argv: readonly string[]): boolean {
   for (let i = 2; i < argv.length; ) {
     const argument = argv[i]?.toUpperCase();
     const length = argument === 'GET' ? 3 : argument === 'OVERFLOW' ? 2 : Number.POSITIVE_INFINITY;
@@ -98,7 +100,7 @@ function readOperations(ctx: Context, argv: Argv): readonly Operation[] {
       i += 2;
       continue;
     }
-    const kind = kindOf(argv, i, left);
+    const kind = parseOperationKind(argv, i, left);
     const type = fieldTypeArg(arg(argv, i + 1));
     const offset = fieldOffsetArg(ctx, arg(argv, i + 2), type.bits);
     const operand = kind === 'GET' ? 0n : BigInt(int64Arg(arg(argv, i + 3)));
@@ -108,20 +110,20 @@ function readOperations(ctx: Context, argv: Argv): readonly Operation[] {
   return operations;
 }
 
-function kindOf(argv: Argv, position: number, left: number): Operation['kind'] {
+function parseOperationKind(argv: Argv, position: number, left: number): Operation['kind'] {
   if (isKeyword(argv[position], 'GET') && left >= 2) return 'GET';
   if (isKeyword(argv[position], 'SET') && left >= 3) return 'SET';
   if (isKeyword(argv[position], 'INCRBY') && left >= 3) return 'INCRBY';
   throw SYNTAX;
 }
 
-function readAll(ctx: Context, argv: Argv, operations: readonly Operation[]): Reply {
-  const value = readString(ctx, arg(argv, 1));
+function runGetOperations(ctx: Context, argv: Argv, operations: readonly Operation[]): Reply {
+  const value = lookUpStringForRead(ctx, arg(argv, 1));
   const at = (position: number): number => (value === undefined ? 0 : byteAt(value, position));
   return operations.map(({ offset, type }) => toInteger(readField(at, offset, type)));
 }
 
-function runAll(ctx: Context, argv: Argv, operations: readonly Operation[]): Reply {
+function runOperations(ctx: Context, argv: Argv, operations: readonly Operation[]): Reply {
   const key = arg(argv, 1);
   const ends = operations.map(({ kind, offset, type }) => (kind === 'GET' ? 0 : offset + type.bits - 1));
   const { buffer, hasGrown } = openBitmapForWrite(ctx, key, Math.max(...ends));

@@ -6,7 +6,7 @@ import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { readString, type StringValue, stringLength, textOf } from '../../keyspace/value/string.ts';
+import { lookUpStringForRead, type StringValue, stringLength, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import { forEachChunk } from './piece.ts';
 
@@ -30,15 +30,17 @@ const OPERATIONS: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
 };
 
 /** The operations that compare the first source with the union of the others. */
-const WITH_UNION: Readonly<Record<'DIFF' | 'DIFF1' | 'ANDOR', (first: number, union: number) => number>> = {
+const FIRST_VS_UNION_OPERATIONS: Readonly<
+  Record<'DIFF' | 'DIFF1' | 'ANDOR', (first: number, union: number) => number>
+> = {
   DIFF: (first, union) => first & ~union,
   DIFF1: (first, union) => ~first & union,
   ANDOR: (first, union) => first & union,
 };
 
-const CLASSIC = ['AND', 'OR', 'XOR', 'NOT'] as const;
-const ALL = [...CLASSIC, 'DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
-type Operation = (typeof ALL)[number];
+const BASIC_OPERATION_NAMES = ['AND', 'OR', 'XOR', 'NOT'] as const;
+const ALL_OPERATION_NAMES = [...BASIC_OPERATION_NAMES, 'DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
+type Operation = (typeof ALL_OPERATION_NAMES)[number];
 
 export const bitop = command(
   {
@@ -55,21 +57,23 @@ export const bitop = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const operation = (ctx.compat.comparesBitmaps ? ALL : CLASSIC).find((name) => isKeyword(argv[1], name));
+    const operation = (ctx.compat.comparesBitmaps ? ALL_OPERATION_NAMES : BASIC_OPERATION_NAMES).find(
+      (name) => isKeyword(argv[1], name),
+    );
     if (operation === undefined) throw SYNTAX;
     if (operation === 'NOT' && argv.length !== 4) throw ONE_SOURCE;
-    if (operation in WITH_UNION && argv.length === 4)
+    if (operation in FIRST_VS_UNION_OPERATIONS && argv.length === 4)
       throw new ErrorReply(`ERR BITOP ${operation} must be called with at least two source keys.`);
     const sources: StringValue[] = [];
     let length = 0;
     for (let i = 3; i < argv.length; i++) {
-      const source = readString(ctx, arg(argv, i)) ?? EMPTY;
+      const source = lookUpStringForRead(ctx, arg(argv, i)) ?? EMPTY;
       sources.push(source);
       length = Math.max(length, stringLength(source));
     }
     const target = argv[2];
     if (length > 0) {
-      ctx.db.replace(target, StringBuffer.over(compute(operation, sources, length), length));
+      ctx.db.replace(target, StringBuffer.fromBuffer(compute(operation, sources, length), length));
       ctx.wrote('$', 'set', target);
     } else if (ctx.db.delete(target)) ctx.wrote('g', 'del', target);
     return length;
@@ -80,17 +84,17 @@ function compute(operation: Operation, sources: readonly StringValue[], length: 
   if (operation === 'NOT') return combineAll(sources, length, undefined);
   if (operation === 'AND' || operation === 'OR' || operation === 'XOR')
     return combineAll(sources, length, OPERATIONS[operation]);
-  if (operation === 'ONE') return setInOne(sources, length);
+  if (operation === 'ONE') return bitsSetInExactlyOne(sources, length);
   const result = combineAll(sources.slice(1), length, OPERATIONS.OR);
   const words = wordsOf(result, 0, result.length);
   const first = paddedWords(sources[0] ?? EMPTY, length);
-  const combine = WITH_UNION[operation];
+  const combine = FIRST_VS_UNION_OPERATIONS[operation];
   for (let i = 0; i < words.length; i++) words[i] = combine(first[i] as number, words[i] as number);
   return result;
 }
 
 /** Computes the bits that are set in exactly one source. */
-function setInOne(sources: readonly StringValue[], length: number): Buffer {
+function bitsSetInExactlyOne(sources: readonly StringValue[], length: number): Buffer {
   const result = combineAll([], length, OPERATIONS.OR);
   const once = wordsOf(result, 0, result.length);
   const seen = new Int32Array(once.length);

@@ -4,10 +4,10 @@ import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 
-const NOT_TYPE = new ErrorReply(
+const INVALID_TYPE = new ErrorReply(
   'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.',
 );
-const NOT_OVERFLOW = new ErrorReply('ERR Invalid OVERFLOW type specified');
+const INVALID_OVERFLOW = new ErrorReply('ERR Invalid OVERFLOW type specified');
 
 /** The type of a field, such as `i16` or `u8`. */
 export interface FieldType {
@@ -22,14 +22,14 @@ export type Overflow = 'WRAP' | 'SAT' | 'FAIL';
 export function fieldTypeArg(text: ByteString): FieldType {
   const signed = text[0] === 'i';
   const bits = signed || text[0] === 'u' ? parseInt64(text.slice(1) as ByteString) : undefined;
-  if (typeof bits !== 'number' || bits < 1 || bits > (signed ? 64 : 63)) throw NOT_TYPE;
+  if (typeof bits !== 'number' || bits < 1 || bits > (signed ? 64 : 63)) throw INVALID_TYPE;
   return { signed, bits };
 }
 
 /** Parses the argument of OVERFLOW. @throws ErrorReply if it is invalid */
 export function overflowArg(text: ByteString): Overflow {
   for (const name of ['WRAP', 'SAT', 'FAIL'] as const) if (isKeyword(text, name)) return name;
-  throw NOT_OVERFLOW;
+  throw INVALID_OVERFLOW;
 }
 
 /** Reads the integer at a bit offset. `byteAt` must return 0 past the end of the string. */

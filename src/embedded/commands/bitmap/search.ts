@@ -7,12 +7,12 @@ import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { readString, type StringValue, stringLength } from '../../keyspace/value/string.ts';
+import { lookUpStringForRead, type StringValue, stringLength } from '../../keyspace/value/string.ts';
 import { forEachChunk } from './piece.ts';
 
 const NOT_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 
-const row = {
+const baseSpec = {
   group: 'bitmap',
   complexity: 'O(N) where N is the length of the range examined',
   flags: 'readonly',
@@ -22,7 +22,7 @@ const row = {
 
 export const bitcount = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bitcount',
     summary: 'Counts the bits that are set in a string, or in a range of it.',
     since: '2.6.0',
@@ -35,20 +35,20 @@ export const bitcount = command(
       if (argv.length === 3 && !ctx.compat.countsBitsToEnd) throw SYNTAX;
       checkRange(argv.slice(2));
     }
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     if (value === undefined) return 0;
     const length = stringLength(value);
-    if (argv.length === 2) return countIn(value, { first: 0, last: length * 8 - 1 });
+    if (argv.length === 2) return countSetBits(value, { first: 0, last: length * 8 - 1 });
     const needsEnd = !ctx.compat.countsBitsToEnd;
     if (argv.length > 5 || (argv.length === 3 && needsEnd)) throw SYNTAX;
     const start = integerArg(arg(argv, 2));
     const end = argv.length > 3 ? integerArg(arg(argv, 3)) : -1;
     if (start < 0 && end < 0 && start > end) return 0;
-    return countIn(value, bitRange(start, end, length, isBitUnit(argv[4])));
+    return countSetBits(value, bitRange(start, end, length, isBitUnit(argv[4])));
   },
 );
 
-function countIn(value: StringValue, { first, last }: BitRange): number {
+function countSetBits(value: StringValue, { first, last }: BitRange): number {
   let count = 0;
   forEachChunk(value, Math.floor(first / 8), Math.floor(last / 8) + 1, (bytes, at) => {
     count += countBits(bytes, Math.max(first - at * 8, 0), Math.min(last - at * 8, bytes.length * 8 - 1));
@@ -67,7 +67,7 @@ function checkRange([start, end, unit, ...others]: readonly ByteString[]): void 
 
 export const bitpos = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'bitpos',
     summary: 'Finds the first bit that is set or clear in a string, or in a range of it.',
     since: '2.8.7',
@@ -79,7 +79,7 @@ export const bitpos = command(
     const bit = integerArg(argv[2]);
     if (bit !== 0 && bit !== 1) throw NOT_BIT;
     if (ctx.compat.checksBitRangeFirst) checkRange(argv.slice(3));
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     if (value === undefined) return bit === 1 ? -1 : 0;
     if (argv.length > 6) throw SYNTAX;
     const length = stringLength(value);
@@ -88,14 +88,14 @@ export const bitpos = command(
     const end = argv.length > 4 ? integerArg(arg(argv, 4)) : length - 1;
     const range = bitRange(start, end, length, inBits);
     if (range.first > range.last) return -1;
-    const found = findIn(value, bit, range);
+    const found = findFirstBit(value, bit, range);
     // If the request has no `end`, the value is treated as padded with zeros on the right.
     return found < 0 && bit === 0 && argv.length <= 4 ? length * 8 : found;
   },
 );
 
 /** Returns the position of the first bit equal to `bit` in the range, or -1 if there is none. */
-function findIn(value: StringValue, bit: 0 | 1, { first, last }: BitRange): number {
+function findFirstBit(value: StringValue, bit: 0 | 1, { first, last }: BitRange): number {
   let found = -1;
   forEachChunk(value, Math.floor(first / 8), Math.floor(last / 8) + 1, (bytes, at) => {
     const inPiece = findBit(

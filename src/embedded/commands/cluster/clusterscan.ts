@@ -9,24 +9,24 @@ import { slotOfPattern } from '../../../base/cluster/pattern-slot.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { scanOptions } from '../../core/command/scan.ts';
+import { parseScanOptions } from '../../core/command/scan.ts';
 import { slotArg } from '../../core/command/slot-argument.ts';
-import type { Membership, SlotIndex } from '../../core/port/membership.ts';
+import type { ClusterMembership, SlotIndex } from '../../core/port/membership.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { typeOf } from '../../keyspace/value/value.ts';
 import { DISABLED } from './dispatch.ts';
 
-const INVALID = new ErrorReply('ERR Invalid cursor');
+const INVALID_CURSOR = new ErrorReply('ERR Invalid cursor');
 const TWO_SLOTS = new ErrorReply('ERR SLOT option can only be specified once');
 const OTHER_SLOT = new ErrorReply('ERR Cursor slot mismatch with SLOT argument');
-const END = '0';
+const END_CURSOR = '0';
 /**
  * A placeholder for the node identifier in a cursor. It is used in cursors that point to the start of a slot, which are
  * valid on any node.
  */
 const ANY_NODE = '0';
-const CURSOR = /^([^-]+)-([^-]+)-(\d+)$/;
+const CURSOR_PATTERN = /^([^-]+)-([^-]+)-(\d+)$/;
 
 interface ScanPosition {
   readonly slot: number;
@@ -54,23 +54,26 @@ export const clusterscan = command(
   },
 );
 
-function scan(ctx: Context, cluster: Membership, args: readonly ByteString[]): Reply {
+function scan(ctx: Context, cluster: ClusterMembership, args: readonly ByteString[]): Reply {
   const { slotKeys: index } = cluster;
   const [cursor = bytes(''), ...others] = args;
-  const { slot: wanted, rest } = takeSlot(others);
-  const { count, accepts, type } = scanOptions(ctx.compat, [cursor, cursor, ...rest], 'keys');
+  const { slot: wanted, rest } = extractSlotOption(others);
+  const { count, matchesPattern, type } = parseScanOptions(ctx.compat, [cursor, cursor, ...rest], 'keys');
   if (type !== undefined && !TYPES.has(type.toLowerCase()))
     throw new ErrorReply(`ERR unknown type name '${type}'`);
-  const pattern = patternIn(rest);
+  const pattern = findMatchPattern(rest);
   const only = wanted ?? (pattern === undefined ? undefined : slotOfPattern(pattern));
-  if (cursor === END) return [formatCursor(index, { slot: only ?? 0, index: 0 }, ANY_NODE), []];
+  if (cursor === END_CURSOR) return [formatCursor(index, { slot: only ?? 0, index: 0 }, ANY_NODE), []];
   const start = parseCursor(index, cursor);
   if (wanted !== undefined && start.slot !== wanted) throw OTHER_SLOT;
-  if (only !== undefined && start.slot !== only) return [bytes(END), []];
-  const { keys, next } = walk(cluster, start, { count, isWhole: only === undefined });
+  if (only !== undefined && start.slot !== only) return [bytes(END_CURSOR), []];
+  const { keys, next } = collectKeys(cluster, start, { count, isWhole: only === undefined });
   const isWanted = (key: ByteString): boolean =>
-    (accepts === undefined || accepts(key)) && (type === undefined || hasType(ctx, key, type));
-  return [next === undefined ? bytes(END) : formatCursor(index, next), keys.filter(isWanted) as Reply[]];
+    (matchesPattern === undefined || matchesPattern(key)) && (type === undefined || hasType(ctx, key, type));
+  return [
+    next === undefined ? bytes(END_CURSOR) : formatCursor(index, next),
+    keys.filter(isWanted) as Reply[],
+  ];
 }
 
 const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
@@ -81,7 +84,7 @@ function hasType({ keyspace: { databases } }: Context, key: ByteString, type: By
 }
 
 /** Separates the SLOT option, which only CLUSTERSCAN has, from the remaining arguments. */
-function takeSlot(args: readonly ByteString[]): {
+function extractSlotOption(args: readonly ByteString[]): {
   readonly slot: number | undefined;
   readonly rest: readonly ByteString[];
 } {
@@ -96,7 +99,7 @@ function takeSlot(args: readonly ByteString[]): {
   return { slot, rest };
 }
 
-function patternIn(args: readonly ByteString[]): ByteString | undefined {
+function findMatchPattern(args: readonly ByteString[]): ByteString | undefined {
   const at = args.findLastIndex((arg, i) => i % 2 === 0 && isKeyword(arg, 'MATCH'));
   return at < 0 ? undefined : args[at + 1];
 }
@@ -106,21 +109,21 @@ function patternIn(args: readonly ByteString[]): ByteString | undefined {
  * start.
  */
 function parseCursor(keys: SlotIndex, cursor: ByteString): ScanPosition {
-  const [, mark, , index] = CURSOR.exec(cursor) ?? [];
-  if (mark === undefined) throw INVALID;
+  const [, mark, , index] = CURSOR_PATTERN.exec(cursor) ?? [];
+  if (mark === undefined) throw INVALID_CURSOR;
   return { slot: hashSlotOf(cursor), index: mark === keys.mark ? Number(index) : 0 };
 }
 
 function formatCursor(keys: SlotIndex, { slot, index }: ScanPosition, mark = keys.mark): ByteString {
-  return bytes(`${slot < SLOT_COUNT ? `${mark}-{${keys.hashTagFor(slot)}}-${index}` : END}`);
+  return bytes(`${slot < SLOT_COUNT ? `${mark}-{${keys.hashTagFor(slot)}}-${index}` : END_CURSOR}`);
 }
 
 /**
  * Collects about `count` keys beginning at `start`, and returns them with the position to resume from. Continues into
  * later slots only if `isWhole` is set.
  */
-function walk(
-  cluster: Membership,
+function collectKeys(
+  cluster: ClusterMembership,
   start: ScanPosition,
   { count, isWhole }: { readonly count: number; readonly isWhole: boolean },
 ): { readonly keys: readonly ByteString[]; readonly next?: ScanPosition } {

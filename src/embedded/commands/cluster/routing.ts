@@ -2,7 +2,7 @@
 import { command } from '../../core/run/handler.ts';
 import { dispatchToCluster } from './dispatch.ts';
 
-const mode = {
+const baseSpec = {
   group: 'cluster',
   since: '3.0.0',
   complexity: 'O(1)',
@@ -13,16 +13,16 @@ const mode = {
 } as const;
 
 export const asking = command(
-  { ...mode, name: 'asking', flags: 'fast', summary: 'Lets the next command follow an ASK redirection.' },
+  { ...baseSpec, name: 'asking', flags: 'fast', summary: 'Lets the next command follow an ASK redirection.' },
   dispatchToCluster('asking'),
 );
 
 export const readonly = command(
-  { ...mode, name: 'readonly', summary: 'Lets this connection read from a replica.' },
+  { ...baseSpec, name: 'readonly', summary: 'Lets this connection read from a replica.' },
   dispatchToCluster('readonly'),
 );
 
 export const readwrite = command(
-  { ...mode, name: 'readwrite', summary: 'Ends the effect of READONLY for this connection.' },
+  { ...baseSpec, name: 'readwrite', summary: 'Ends the effect of READONLY for this connection.' },
   dispatchToCluster('readwrite'),
 );

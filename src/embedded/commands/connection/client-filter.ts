@@ -16,27 +16,27 @@ export type Condition = (session: Session) => boolean;
 export interface ClientFilters {
   readonly conditions: readonly Condition[];
   /** The value of SKIPME, if it was given. */
-  readonly skipsOwn?: boolean;
+  readonly skipsCaller?: boolean;
 }
 
-type Filter = (server: Server, value: ByteString) => Condition;
+type FilterParser = (server: Server, value: ByteString) => Condition;
 
 /** The letters that CLIENT LIST can show as flags. */
 const FLAG_LETTERS = 'OSMPxbtRBdcurUAeTIiEN';
 
-const typeFilter: Filter = ({ compat }, value) => {
+const typeFilter: FilterParser = ({ compat }, value) => {
   const isPrimary = compat.killsSeveralIds && value.toLowerCase() === 'primary';
   const type = isPrimary ? 'master' : parseClientType(value);
   return (session) => clientTypeOf(session) === type;
 };
 
-const userFilter: Filter = ({ users }, value) => {
+const userFilter: FilterParser = ({ users }, value) => {
   if (users.find(value) === undefined) throw new ErrorReply(`ERR No such user '${value}'`);
   return (session) => session.userName === value && session.authenticated && !session.isMaster;
 };
 
 /** The CLIENT KILL filters that all versions support. */
-const BASE_FILTERS: Readonly<Record<string, Filter>> = {
+const BASE_FILTERS: Readonly<Record<string, FilterParser>> = {
   TYPE: typeFilter,
   USER: userFilter,
   ADDR: (_core, value) => (session) => session.peer.describe().addr === value,
@@ -44,12 +44,12 @@ const BASE_FILTERS: Readonly<Record<string, Filter>> = {
 };
 
 /** Creates a filter on a name. An empty value matches nothing, not even unnamed clients. */
-function nameFilter(nameOf: (session: Session) => ByteString): Filter {
+function nameFilter(nameOf: (session: Session) => ByteString): FilterParser {
   return (_core, value) => (session) => value !== '' && nameOf(session) === value;
 }
 
 /** The filters added in Valkey 9. */
-const VALKEY_9_FILTERS: Readonly<Record<string, Filter>> = {
+const VALKEY_9_FILTERS: Readonly<Record<string, FilterParser>> = {
   NAME: nameFilter(({ name }) => name),
   'LIB-NAME': nameFilter(({ libraryName }) => libraryName),
   'LIB-VER': nameFilter(({ libraryVersion }) => libraryVersion),
@@ -115,7 +115,7 @@ function notInteger(name: string): ErrorReply {
 /** Parses all filters in a request. `invalidId` is the error for a non-numeric ID. @throws ErrorReply */
 export function readFilters(server: Server, argv: Argv, invalidId: ErrorReply): ClientFilters {
   const conditions: Condition[] = [];
-  let skipsOwn: boolean | undefined;
+  let skipsCaller: boolean | undefined;
   for (let i = 2; i < argv.length; i += 2) {
     if (i + 1 >= argv.length) throw SYNTAX;
     const name = arg(argv, i).toUpperCase();
@@ -128,12 +128,12 @@ export function readFilters(server: Server, argv: Argv, invalidId: ErrorReply): 
       i += ids.size - 1;
       condition = ({ id }) => ids.has(id);
     } else if (name === 'SKIPME') {
-      skipsOwn = yesOrNo(value);
+      skipsCaller = parseYesNo(value);
       continue;
-    } else condition = conditionOf(server, option, value, isOpposite);
+    } else condition = parseCondition(server, option, value, isOpposite);
     conditions.push(isOpposite ? (session) => !condition(session) : condition);
   }
-  return { conditions, ...(skipsOwn !== undefined && { skipsOwn }) };
+  return { conditions, ...(skipsCaller !== undefined && { skipsCaller }) };
 }
 
 /** Parses the argument of ID: a single ID, or in Valkey any number of them. */
@@ -147,7 +147,7 @@ function readIds(server: Server, argv: Argv, from: number, invalidId: ErrorReply
   return new Set(ids);
 }
 
-function conditionOf(server: Server, option: string, value: ByteString, isOpposite: boolean): Condition {
+function parseCondition(server: Server, option: string, value: ByteString, isOpposite: boolean): Condition {
   const { killsByAge, hasExtendedClientFilters } = server.compat;
   if (option === 'MAXAGE' && killsByAge && !isOpposite) {
     const ms = secondsArg(value, 'maxage') * 1000;
@@ -172,7 +172,7 @@ function secondsArg(value: ByteString, name: string): number {
   return seconds;
 }
 
-function yesOrNo(value: ByteString): boolean {
+function parseYesNo(value: ByteString): boolean {
   const argument = value.toUpperCase();
   if (argument !== 'YES' && argument !== 'NO') throw SYNTAX;
   return argument === 'YES';

@@ -14,16 +14,16 @@ import { FILTER_SYNTAX, ID_NOT_POSITIVE, readFilters } from './client-filter.ts'
 const INVALID_ID = new ErrorReply('ERR Invalid client ID');
 const NO_SUCH_CLIENT = new ErrorReply('ERR No such client');
 
-const row = { group: 'connection', complexity: 'O(n) where n is the number of connections' } as const;
-const adminRow = {
-  ...row,
+const baseSpec = { group: 'connection', complexity: 'O(n) where n is the number of connections' } as const;
+const adminSpec = {
+  ...baseSpec,
   flags: 'admin noscript loading stale',
   acl: 'admin slow dangerous connection',
 } as const satisfies Partial<CommandSpec>;
 
 export const clientInfo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'info',
     summary: 'Returns the CLIENT LIST entry for this connection.',
     since: '6.2.0',
@@ -39,7 +39,7 @@ export const clientInfo = command(
 
 export const clientList = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'list',
     summary: 'Lists the client connections, one per line.',
     since: '2.4.0',
@@ -67,8 +67,9 @@ function parseListFilter(server: Server, argv: Argv, own: Session): (session: Se
   const isPlain = isKeyword(argv[2], 'ID') && argv.slice(3).every((argument) => /^-?\d+$/.test(argument));
   if (!filtersClientList || (isPlain && !rejectsInvalidClientIds))
     return parseLegacyFilter(argv, rejectsInvalidClientIds ? SYNTAX : INVALID_ID);
-  const { conditions, skipsOwn = false } = readFilters(server, argv, INVALID_ID);
-  return (session) => !(skipsOwn && session === own) && conditions.every((condition) => condition(session));
+  const { conditions, skipsCaller = false } = readFilters(server, argv, INVALID_ID);
+  return (session) =>
+    !(skipsCaller && session === own) && conditions.every((condition) => condition(session));
 }
 
 /** Parses the older form of CLIENT LIST, which accepts either one TYPE or a list of IDs. */
@@ -84,7 +85,7 @@ function parseLegacyFilter(argv: Argv, invalidId: ErrorReply): (session: Session
 
 export const clientKill = command(
   {
-    ...adminRow,
+    ...adminSpec,
     name: 'kill',
     summary: 'Closes connections.',
     since: '2.4.0',
@@ -92,11 +93,11 @@ export const clientKill = command(
     syntax: `filter(ip:port -2.8.12|new-format([ID client-id +2.8.12]|[TYPE normal_master_slave_pubsub(NORMAL|MASTER +3.2.0|SLAVE|REPLICA +5.0.0|PUBSUB) +2.8.12]|[USER username]|[ADDR ip:port]|[LADDR ip:port +6.2.0]|[SKIPME yes/no]|[MAXAGE maxage<integer> +7.4.0 valkey+8.0.0]|${FILTER_SYNTAX.replaceAll('] [', ']|[')}) ...)`,
   },
   (ctx, argv): Reply => {
-    if (argv.length === 3) return killAddress(ctx, argv[2]);
-    const { conditions, skipsOwn = true } = readFilters(ctx.server, argv, ID_NOT_POSITIVE);
+    if (argv.length === 3) return killClientByAddress(ctx, argv[2]);
+    const { conditions, skipsCaller = true } = readFilters(ctx.server, argv, ID_NOT_POSITIVE);
     let killed = 0;
     for (const session of ctx.server.clients.all) {
-      if (skipsOwn && session === ctx.session) continue;
+      if (skipsCaller && session === ctx.session) continue;
       if (!conditions.every((condition) => condition(session))) continue;
       closeSession(ctx, session);
       killed++;
@@ -105,7 +106,7 @@ export const clientKill = command(
   },
 );
 
-function killAddress(ctx: Context, addr: ByteString): Reply {
+function killClientByAddress(ctx: Context, addr: ByteString): Reply {
   for (const session of ctx.server.clients.all) {
     if (session.peer.describe().addr !== addr) continue;
     closeSession(ctx, session);

@@ -1,15 +1,15 @@
 /** CLIENT PAUSE and UNPAUSE, which postpone requests, and CLIENT UNBLOCK, which releases a blocked client. */
-import { TIMEOUT_NEGATIVE, TIMEOUT_NOT_INTEGER, tooManyArguments } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError, TIMEOUT_NEGATIVE, TIMEOUT_NOT_INTEGER } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { command } from '../../core/run/handler.ts';
 
-const PAUSE_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
-const UNBLOCK_REASON = new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+const INVALID_PAUSE_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
+const INVALID_UNBLOCK_REASON = new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
 const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
-const row = {
+const baseSpec = {
   group: 'connection',
   complexity: 'O(1)',
   flags: 'admin noscript loading stale',
@@ -18,7 +18,7 @@ const row = {
 
 export const clientPause = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'pause',
     summary: 'Pauses all commands, or only writes, for a number of milliseconds.',
     since: '2.9.50',
@@ -26,8 +26,10 @@ export const clientPause = command(
     syntax: 'timeout<integer> [mode(WRITE|ALL) +6.2.0]',
   },
   ({ server }, argv) => {
-    if (argv.length > 4 && !server.compat.ignoresExtraArguments) throw tooManyArguments('client', argv[1]);
-    if (argv.length > 3 && !isKeyword(argv[3], 'WRITE') && !isKeyword(argv[3], 'ALL')) throw PAUSE_MODE;
+    if (argv.length > 4 && !server.compat.ignoresExtraArguments)
+      throw subcommandSyntaxError('client', argv[1]);
+    if (argv.length > 3 && !isKeyword(argv[3], 'WRITE') && !isKeyword(argv[3], 'ALL'))
+      throw INVALID_PAUSE_MODE;
     const timeoutMs = integerArg(argv[2], TIMEOUT_NOT_INTEGER);
     if (timeoutMs < 0) throw TIMEOUT_NEGATIVE;
     server.clients.startPause('command', { timeoutMs, mode: isKeyword(argv[3], 'WRITE') ? 'write' : 'all' });
@@ -37,7 +39,7 @@ export const clientPause = command(
 
 export const clientUnpause = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'unpause',
     summary: 'Resumes commands after CLIENT PAUSE.',
     since: '6.2.0',
@@ -53,7 +55,7 @@ export const clientUnpause = command(
 
 export const clientUnblock = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'unblock',
     summary: 'Unblocks a connection that is waiting in a blocking command.',
     since: '5.0.0',
@@ -61,9 +63,10 @@ export const clientUnblock = command(
     syntax: 'client-id [timeout_error(TIMEOUT|ERROR)]',
   },
   ({ server }, argv) => {
-    if (argv.length > 4 && !server.compat.ignoresExtraArguments) throw tooManyArguments('client', argv[1]);
+    if (argv.length > 4 && !server.compat.ignoresExtraArguments)
+      throw subcommandSyntaxError('client', argv[1]);
     if (argv.length > 3 && !isKeyword(argv[3], 'TIMEOUT') && !isKeyword(argv[3], 'ERROR'))
-      throw UNBLOCK_REASON;
+      throw INVALID_UNBLOCK_REASON;
     const session = server.clients.sessions.get(integerArg(argv[2]));
     // A client in a SCRIPT DEBUG session also counts as blocked, but must not be unblocked, because its debug session
     // would keep running.

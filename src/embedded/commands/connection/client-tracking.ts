@@ -27,7 +27,7 @@ const ERRORS = {
   cachingNo: new ErrorReply('ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode.'),
 };
 
-const row = {
+const baseSpec = {
   group: 'connection',
   since: '6.0.0',
   complexity: 'O(1)',
@@ -37,7 +37,7 @@ const row = {
 
 export const clientTracking = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'tracking',
     summary: 'Turns invalidation messages for client-side caching on or off.',
     complexity: 'O(1); commands that modify tracked keys do some extra work',
@@ -124,7 +124,7 @@ function throwIfOverlapping(prefix: ByteString, others: readonly ByteString[], w
 
 export const clientCaching = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'caching',
     summary: 'Controls whether the keys of the next command are tracked.',
     arity: 3,
@@ -143,7 +143,7 @@ export const clientCaching = command(
 
 export const clientTrackingInfo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'trackinginfo',
     summary: 'Returns the CLIENT TRACKING settings of this connection.',
     since: '6.2.0',
@@ -176,7 +176,7 @@ function flagsOf(tracking: ClientTracking | undefined): readonly string[] {
 
 export const clientGetRedir = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getredir',
     summary: 'Returns the ID of the connection that invalidation messages are redirected to.',
     arity: 2,

@@ -5,14 +5,14 @@ import { SYNTAX } from '../../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import { clientInfo, clientKill, clientList } from './client-list.ts';
 import { checkClientInfo, checkClientName } from './client-name.ts';
 import { clientPause, clientUnblock, clientUnpause } from './client-pause.ts';
 import { clientCaching, clientGetRedir, clientTracking, clientTrackingInfo } from './client-tracking.ts';
 
-const row = {
+const baseSpec = {
   group: 'connection',
   complexity: 'O(1)',
   flags: 'noscript loading stale',
@@ -21,7 +21,7 @@ const row = {
 
 const id = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'id',
     summary: 'Returns the ID of this connection.',
     since: '5.0.0',
@@ -33,7 +33,7 @@ const id = command(
 
 const getname = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getname',
     summary: 'Returns the name of this connection.',
     since: '2.6.9',
@@ -45,7 +45,7 @@ const getname = command(
 
 const setname = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setname',
     summary: 'Sets the name of this connection.',
     since: '2.6.9',
@@ -60,7 +60,7 @@ const setname = command(
 
 const setinfo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setinfo',
     summary: 'Sets the name or version of the client library.',
     since: '7.2.0',
@@ -77,7 +77,7 @@ const setinfo = command(
 
 const reply = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'reply',
     summary: 'Switches the replies to this connection on or off.',
     since: '3.2.0',
@@ -96,7 +96,7 @@ const reply = command(
 
 const noEvict = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'no-evict',
     summary: 'Exempts this connection from client eviction.',
     since: '7.0.0',
@@ -114,7 +114,7 @@ const noEvict = command(
 
 const noTouch = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'no-touch',
     summary: 'Stops this connection from updating the LRU and LFU data of the keys it accesses.',
     since: '7.2.0',
@@ -131,7 +131,7 @@ const noTouch = command(
 
 const capa = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'capa',
     summary: 'Declares client capabilities. With REDIRECT, a replica redirects the client to its master.',
     since: '',
@@ -149,7 +149,7 @@ const NOT_IMPORTING = new ErrorReply('ERR Server is not in import mode');
 
 const importSource = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'import-source',
     summary: 'Marks this client as an import source. Import mode is not supported.',
     since: '',
@@ -228,8 +228,8 @@ const subcommands = [
   help,
 ];
 
-export const client = container({
-  ...row,
+export const client = containerCommand({
+  ...baseSpec,
   name: 'client',
   summary: 'Manages client connections.',
   since: '2.4.0',

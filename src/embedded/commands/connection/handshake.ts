@@ -12,7 +12,7 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { checkClientName } from './client-name.ts';
 
-const row = {
+const baseSpec = {
   group: 'connection',
   flags: 'noscript loading stale fast no_auth allow_busy',
   acl: 'fast connection',
@@ -33,7 +33,7 @@ type Credentials = readonly [username: ByteString, password: ByteString];
 
 export const auth = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'auth',
     summary: 'Authenticates the client.',
     since: '1.0.0',
@@ -54,7 +54,7 @@ export const auth = command(
 
 export const hello = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'hello',
     summary: 'Selects the protocol version and returns information about the server.',
     since: '6.0.0',
@@ -66,7 +66,7 @@ export const hello = command(
   },
   (ctx, argv) => {
     const { session } = ctx;
-    const version = argv[1] === undefined ? undefined : protocolOf(argv[1]);
+    const version = argv[1] === undefined ? undefined : parseProtocolVersion(argv[1]);
     const name = readOptions(ctx, argv);
     if (!session.authenticated) throw HELLO_NO_AUTH;
     if (name !== undefined) session.name = name;
@@ -77,7 +77,7 @@ export const hello = command(
   },
 );
 
-function protocolOf(text: ByteString): 2 | 3 {
+function parseProtocolVersion(text: ByteString): 2 | 3 {
   const version = integerArg(text, PROTO_NOT_INTEGER);
   if (version !== 2 && version !== 3) throw NO_PROTO;
   return version;
@@ -113,7 +113,7 @@ function authenticate(ctx: Context, object: ByteString, [username, password]: Cr
   ctx.session.refreshGuard();
 }
 
-function modeOf({ isSentinel, cluster }: Context['server']): string {
+function serverModeOf({ isSentinel, cluster }: Context['server']): string {
   if (isSentinel) return 'sentinel';
   return cluster === undefined ? 'standalone' : 'cluster';
 }
@@ -130,7 +130,7 @@ function helloReply({ session, server }: Context): MapReply {
     bytes('id'),
     session.id,
     bytes('mode'),
-    bytes(modeOf(server)),
+    bytes(serverModeOf(server)),
     ...(server.isSentinel ? [] : [bytes('role'), bytes(isReplica ? 'replica' : 'master')]),
     bytes('modules'),
     builtInModules(server.compat),

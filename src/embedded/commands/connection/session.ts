@@ -6,7 +6,7 @@ import { integerArg } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { command } from '../../core/run/handler.ts';
 
-const row = {
+const baseSpec = {
   group: 'connection',
   complexity: 'O(1)',
   acl: 'fast connection',
@@ -16,7 +16,7 @@ const LOWERCASE_PONG = bytes('pong');
 
 export const ping = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'ping',
     summary: 'Returns PONG, or the message if one is given.',
     since: '1.0.0',
@@ -36,7 +36,7 @@ export const ping = command(
 
 export const echo = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'echo',
     summary: 'Returns the message that was sent.',
     since: '1.0.0',
@@ -50,7 +50,7 @@ export const echo = command(
 
 export const select = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'select',
     summary: 'Selects the database for this connection.',
     since: '1.0.0',
@@ -70,7 +70,7 @@ export const select = command(
 
 export const quit = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'quit',
     summary: 'Closes the connection after replying.',
     since: '1.0.0',
@@ -86,7 +86,7 @@ export const quit = command(
 
 export const reset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'reset',
     summary: 'Resets the state of the connection.',
     since: '6.2.0',

@@ -15,7 +15,7 @@ import {
 
 import type { Context } from '../../core/run/context.ts';
 
-const TYPES: Readonly<Record<string, Reply>> = {
+const SAMPLE_REPLIES_BY_TYPE: Readonly<Record<string, Reply>> = {
   string: bytes('Hello World'),
   integer: 12345,
   double: new Double(3141 / 1000, bytes('3.141')),
@@ -37,16 +37,16 @@ const TYPES: Readonly<Record<string, Reply>> = {
   false: false,
 };
 
-const UNKNOWN = new ErrorReply(
-  `ERR Wrong protocol type name. Please use one of the following: ${Object.keys(TYPES).join('|')}`,
+const UNKNOWN_TYPE = new ErrorReply(
+  `ERR Wrong protocol type name. Please use one of the following: ${Object.keys(SAMPLE_REPLIES_BY_TYPE).join('|')}`,
 );
 const NOT_IN_RESP2 = new ErrorReply('ERR RESP2 is not supported by this command');
 
 /** @throws ErrorReply if the type is unknown, or isn't available in RESP2 */
 export function replyOfType(name: ByteString, { resp, compat }: Context): Reply {
   const type = name.toLowerCase();
-  const reply = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
-  if (reply === undefined) throw UNKNOWN;
+  const reply = Object.hasOwn(SAMPLE_REPLIES_BY_TYPE, type) ? SAMPLE_REPLIES_BY_TYPE[type] : undefined;
+  if (reply === undefined) throw UNKNOWN_TYPE;
   if (type === 'push' && resp === 2) throw NOT_IN_RESP2;
   // Newer servers send the command's reply first, and then the push message that the command caused.
   if (reply instanceof Sequence && compat.pushesAfterReply) return new Sequence([...reply.replies].reverse());

@@ -29,7 +29,7 @@ export interface Cell {
 export const MAX_STEP = 26;
 
 /** The area that the Mercator projection covers, which excludes the poles. */
-export const WORLD: Extent = {
+export const MERCATOR_EXTENT: Extent = {
   minLongitude: -180,
   maxLongitude: 180,
   minLatitude: -85.05112878,
@@ -37,14 +37,14 @@ export const WORLD: Extent = {
 };
 
 /** The area that standard geohash strings cover, which includes the poles. */
-const WHOLE_GLOBE: Extent = { ...WORLD, minLatitude: -90, maxLatitude: 90 };
+const GLOBE_EXTENT: Extent = { ...MERCATOR_EXTENT, minLatitude: -90, maxLatitude: 90 };
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz';
 
 /**
  * Returns the cell containing a point. As in Redis, a point on the grid's far edge falls in a cell just outside the
  * grid.
  */
-export function cellAt({ longitude, latitude }: Point, step: number, extent: Extent = WORLD): Cell {
+export function cellAt({ longitude, latitude }: Point, step: number, extent: Extent = MERCATOR_EXTENT): Cell {
   const { minLongitude, maxLongitude, minLatitude, maxLatitude } = extent;
   const cells = 1 << step;
   return {
@@ -57,13 +57,13 @@ export function cellAt({ longitude, latitude }: Point, step: number, extent: Ext
 /** The area of a cell, in degrees. */
 export function extentOf({ column, row, step }: Cell): Extent {
   const cells = 1 << step;
-  const width = WORLD.maxLongitude - WORLD.minLongitude;
-  const height = WORLD.maxLatitude - WORLD.minLatitude;
+  const width = MERCATOR_EXTENT.maxLongitude - MERCATOR_EXTENT.minLongitude;
+  const height = MERCATOR_EXTENT.maxLatitude - MERCATOR_EXTENT.minLatitude;
   return {
-    minLongitude: WORLD.minLongitude + (column / cells) * width,
-    maxLongitude: WORLD.minLongitude + ((column + 1) / cells) * width,
-    minLatitude: WORLD.minLatitude + (row / cells) * height,
-    maxLatitude: WORLD.minLatitude + ((row + 1) / cells) * height,
+    minLongitude: MERCATOR_EXTENT.minLongitude + (column / cells) * width,
+    maxLongitude: MERCATOR_EXTENT.minLongitude + ((column + 1) / cells) * width,
+    minLatitude: MERCATOR_EXTENT.minLatitude + (row / cells) * height,
+    maxLatitude: MERCATOR_EXTENT.minLatitude + ((row + 1) / cells) * height,
   };
 }
 
@@ -73,18 +73,18 @@ export function interleaveCell({ column, row }: Cell): number {
 }
 
 /** Returns the sorted set score that encodes a point. */
-export function scoreAt(point: Point): number {
+export function encodeScore(point: Point): number {
   return interleaveCell(cellAt(point, MAX_STEP));
 }
 
 /** Decodes a score to the centre of its cell. Any score can be decoded. */
-export function pointOf(score: number): Point {
-  const { high, low } = wordsOf(score);
+export function decodeScore(score: number): Point {
+  const { high, low } = toUint64Halves(score);
   const column = gatherEvenBits(high >>> 1) * 2 ** 16 + gatherEvenBits(low >>> 1);
   const row = gatherEvenBits(high) * 2 ** 16 + gatherEvenBits(low);
   return {
-    longitude: cellCentre(column, WORLD.minLongitude, WORLD.maxLongitude),
-    latitude: cellCentre(row, WORLD.minLatitude, WORLD.maxLatitude),
+    longitude: cellCentre(column, MERCATOR_EXTENT.minLongitude, MERCATOR_EXTENT.maxLongitude),
+    latitude: cellCentre(row, MERCATOR_EXTENT.minLatitude, MERCATOR_EXTENT.maxLatitude),
   };
 }
 
@@ -101,7 +101,7 @@ function cellCentre(index: number, min: number, max: number): number {
 
 /** Returns the standard 11-character geohash. The last character is always 0, because a score only has 52 bits. */
 export function geohashString(score: number): string {
-  let bits = BigInt(interleaveCell(cellAt(pointOf(score), MAX_STEP, WHOLE_GLOBE))) >> 2n;
+  let bits = BigInt(interleaveCell(cellAt(decodeScore(score), MAX_STEP, GLOBE_EXTENT))) >> 2n;
   let text = '0';
   for (let i = 0; i < 10; i++) {
     text = (ALPHABET[Number(bits & 31n)] as string) + text;
@@ -137,7 +137,7 @@ function gatherEvenBits(word: number): number {
 }
 
 /** Casts a score to 64 bits as C does on x86-64, even if the score isn't a valid geohash. */
-function wordsOf(score: number): { readonly high: number; readonly low: number } {
+function toUint64Halves(score: number): { readonly high: number; readonly low: number } {
   if (score >= 0 && score <= Number.MAX_SAFE_INTEGER)
     return { high: Math.floor(score / 2 ** 32), low: Math.floor(score) >>> 0 };
   if (score >= 2 ** 64) return { high: 0, low: 0 };

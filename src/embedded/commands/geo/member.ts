@@ -1,22 +1,22 @@
 /** Geo commands for individual members: GEOADD, GEOPOS, GEOHASH, GEODIST. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { fixedFormat } from '../../../base/number/number.ts';
+import { formatFixed } from '../../../base/number/number.ts';
 import { Double, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command, type Handler } from '../../core/run/handler.ts';
-import { readZSet, writeZSet, ZSetValue } from '../../keyspace/value/zset.ts';
+import { lookUpZSetForRead, lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
 import { ADDED, UNCHANGED } from '../../keyspace/value/zset-entry.ts';
 import { pointArg, unitArg } from './argument.ts';
-import { geohashString, type Point, pointOf, scoreAt } from './geohash.ts';
+import { decodeScore, encodeScore, geohashString, type Point } from './geohash.ts';
 import { distanceM } from './shape.ts';
 
-const row = { group: 'geo' } as const satisfies Partial<CommandSpec>;
-const reading = {
-  ...row,
+const baseSpec = { group: 'geo' } as const satisfies Partial<CommandSpec>;
+const readSpec = {
+  ...baseSpec,
   since: '3.2.0',
   flags: 'readonly',
   acl: 'read geo slow',
@@ -26,7 +26,7 @@ const reading = {
 /** Converts positions to scores and calls ZADD, which is also the command that is propagated. */
 export const geoadd = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'geoadd',
     summary: 'Adds members with geographic coordinates to a sorted set.',
     since: '3.2.0',
@@ -45,7 +45,7 @@ export const geoadd = command(
     const zaddArgv = ['zadd', ...argv.slice(1, first)];
     for (let i = first; i < argv.length; i += 3) {
       const point = pointArg(arg(argv, i), arg(argv, i + 1));
-      zaddArgv.push(bytes(String(scoreAt(point))), arg(argv, i + 2));
+      zaddArgv.push(bytes(String(encodeScore(point))), arg(argv, i + 2));
     }
     const zadd = ctx.server.commands.get('zadd')?.handler as Handler;
     const before = ctx.dirty;
@@ -59,8 +59,8 @@ export const geoadd = command(
 function addOne(ctx: Context, argv: Argv): Reply {
   const key = arg(argv, 1);
   const member = arg(argv, 4);
-  const score = scoreAt(pointArg(arg(argv, 2), arg(argv, 3)));
-  let zset = writeZSet(ctx, key);
+  const score = encodeScore(pointArg(arg(argv, 2), arg(argv, 3)));
+  let zset = lookUpZSetForWrite(ctx, key);
   if (zset === undefined) ctx.db.put(key, (zset = new ZSetValue()));
   const did = zset.add(score, member, ctx.config);
   if (did === UNCHANGED) return 0;
@@ -89,7 +89,7 @@ function firstPositionIndex(argv: Argv): number {
 
 export const geopos = command(
   {
-    ...reading,
+    ...readSpec,
     name: 'geopos',
     summary: 'Returns the longitude and latitude of members.',
     complexity: 'O(1) for each member requested.',
@@ -97,17 +97,17 @@ export const geopos = command(
     syntax: 'key member!nothing ...',
   },
   (ctx, argv) => {
-    const entries = readZSet(ctx, argv[1])?.entries;
+    const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
     return argv.slice(2).map((member) => {
       const score = entries?.scoreOf(member);
-      return score === undefined ? NULL_ARRAY : pointReply(ctx, pointOf(score));
+      return score === undefined ? NULL_ARRAY : pointReply(ctx, decodeScore(score));
     });
   },
 );
 
 export const geohash = command(
   {
-    ...reading,
+    ...readSpec,
     name: 'geohash',
     summary: 'Returns the positions of members as geohash strings.',
     complexity: 'O(1) for each member requested.',
@@ -116,7 +116,7 @@ export const geohash = command(
     reply: 'string?[n]',
   },
   (ctx, argv) => {
-    const entries = readZSet(ctx, argv[1])?.entries;
+    const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
     return argv.slice(2).map((member) => {
       const score = entries?.scoreOf(member);
       return score === undefined ? null : bytes(geohashString(score));
@@ -126,7 +126,7 @@ export const geohash = command(
 
 export const geodist = command(
   {
-    ...reading,
+    ...readSpec,
     name: 'geodist',
     summary: 'Returns the distance between two members.',
     complexity: 'O(1)',
@@ -137,11 +137,11 @@ export const geodist = command(
   (ctx, argv) => {
     if (argv.length > 5) throw SYNTAX;
     const unitM = argv.length === 5 ? unitArg(arg(argv, 4)) : 1;
-    const entries = readZSet(ctx, argv[1])?.entries;
+    const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
     const from = entries?.scoreOf(argv[2]);
     const to = entries?.scoreOf(argv[3]);
     if (from === undefined || to === undefined) return null;
-    return formatDistance(distanceM(pointOf(from), pointOf(to)) / unitM);
+    return formatDistance(distanceM(decodeScore(from), decodeScore(to)) / unitM);
   },
 );
 
@@ -152,11 +152,11 @@ export function pointReply({ compat }: Context, { longitude, latitude }: Point):
 }
 
 function degreesReply(degrees: number): Reply {
-  const digits = fixedFormat(degrees, 17).replace(/\.?0+$/, '');
+  const digits = formatFixed(degrees, 17).replace(/\.?0+$/, '');
   return new Double(degrees, bytes(digits === '-0' ? '0' : digits));
 }
 
 /** Formats a distance with four decimals. */
 export function formatDistance(distance: number): ByteString {
-  return bytes(fixedFormat(distance, 4));
+  return bytes(formatFixed(distance, 4));
 }

@@ -7,8 +7,8 @@ import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import type { ZSetValue } from '../../keyspace/value/zset.ts';
 import { boxArgs, pointArg, radiusArg, unitArg } from './argument.ts';
-import { type Point, pointOf } from './geohash.ts';
-import { type Polygon, polygonOf, type Shape } from './shape.ts';
+import { decodeScore, type Point } from './geohash.ts';
+import { createPolygon, type Polygon, type Shape } from './shape.ts';
 
 const NO_MEMBER = new ErrorReply('ERR could not decode requested zset member');
 const COUNT_TOO_SMALL = new ErrorReply('ERR COUNT must be > 0');
@@ -16,7 +16,7 @@ const BAD_VERTEX_COUNT = new ErrorReply('ERR invalid number of vertices');
 const ANY_WITHOUT_COUNT = new ErrorReply('ERR the ANY argument requires COUNT argument');
 
 /** Describes which options a search command accepts. */
-export interface SearchForm {
+export interface SearchGrammar {
   /**
    * True if the search area is given by options (GEOSEARCH, GEOSEARCHSTORE), false if by positional arguments
    * (GEORADIUS).
@@ -37,23 +37,23 @@ export interface SearchForm {
 interface PartialShape {
   center?: Point;
   /** Whether the centre was given with FROMMEMBER. `center` may still be unset if the key doesn't exist. */
-  isNamed?: boolean;
+  isFromMember?: boolean;
   size?:
     | { readonly kind: 'circle'; readonly radius: number }
     | { readonly kind: 'box'; readonly width: number; readonly height: number }
     | Polygon;
-  unitM: number;
+  metresPerUnit: number;
 }
 
 /** The arguments of a search. */
 export class SearchRequest {
   readonly compat: Differences;
-  readonly outline: PartialShape = { unitM: 1 };
+  readonly partialShape: PartialShape = { metresPerUnit: 1 };
   withDistance = false;
   withHash = false;
   withPoint = false;
   order: 'asc' | 'desc' | undefined;
-  any = false;
+  acceptsAnyMatches = false;
   /** The COUNT option, or 0 if it wasn't given. */
   count = 0;
   storeKey: ByteString | undefined;
@@ -61,12 +61,17 @@ export class SearchRequest {
 
   /** The area to search. Only valid if the key exists. */
   get shape(): Shape {
-    const { center, size, unitM } = this.outline;
+    const { center, size, metresPerUnit } = this.partialShape;
     if (size?.kind === 'polygon') return size;
     const middle = center as Point;
     if (size?.kind === 'box')
-      return { kind: 'box', center: middle, widthM: size.width * unitM, heightM: size.height * unitM };
-    return { kind: 'circle', center: middle, radiusM: (size?.radius ?? 0) * unitM };
+      return {
+        kind: 'box',
+        center: middle,
+        widthM: size.width * metresPerUnit,
+        heightM: size.height * metresPerUnit,
+      };
+    return { kind: 'circle', center: middle, radiusM: (size?.radius ?? 0) * metresPerUnit };
   }
 
   constructor(compat: Differences) {
@@ -76,8 +81,8 @@ export class SearchRequest {
 
 /** Parses the arguments `radius unit` at an index. */
 export function readRadius(request: SearchRequest, argv: Argv, at: number): void {
-  request.outline.size = { kind: 'circle', radius: radiusArg(arg(argv, at)) };
-  request.outline.unitM = unitArg(arg(argv, at + 1));
+  request.partialShape.size = { kind: 'circle', radius: radiusArg(arg(argv, at)) };
+  request.partialShape.metresPerUnit = unitArg(arg(argv, at + 1));
 }
 
 /** Returns a member's position. @throws ErrorReply if the member doesn't exist */
@@ -85,7 +90,7 @@ export function memberPoint({ compat }: SearchRequest, zset: ZSetValue, member: 
   const score = zset.entries.scoreOf(member);
   if (score === undefined)
     throw compat.namesMissingMember ? new ErrorReply(`ERR member ${member} does not exist`) : NO_MEMBER;
-  return pointOf(score);
+  return decodeScore(score);
 }
 
 /** Parses all options, starting at index `from`. @throws ErrorReply */
@@ -93,7 +98,7 @@ export function readOptions(
   request: SearchRequest,
   argv: Argv,
   from: number,
-  { form, zset }: { readonly form: SearchForm; readonly zset: ZSetValue | undefined },
+  { form, zset }: { readonly form: SearchGrammar; readonly zset: ZSetValue | undefined },
 ): void {
   for (let at = from; at < argv.length; ) {
     const length =
@@ -114,7 +119,7 @@ function readFlag(request: SearchRequest, argument: ByteString | undefined): num
   if (isKeyword(argument, 'WITHDIST')) request.withDistance = true;
   else if (isKeyword(argument, 'WITHHASH')) request.withHash = true;
   else if (isKeyword(argument, 'WITHCOORD')) request.withPoint = true;
-  else if (isKeyword(argument, 'ANY')) request.any = true;
+  else if (isKeyword(argument, 'ANY')) request.acceptsAnyMatches = true;
   else if (isKeyword(argument, 'ASC')) request.order = 'asc';
   else if (isKeyword(argument, 'DESC')) request.order = 'desc';
   else return undefined;
@@ -128,7 +133,7 @@ function readLimit(request: SearchRequest, argv: Argv, at: number): number | und
   return 2;
 }
 
-function readStore(request: SearchRequest, argv: Argv, at: number, form: SearchForm): number | undefined {
+function readStore(request: SearchRequest, argv: Argv, at: number, form: SearchGrammar): number | undefined {
   const isDistance = isKeyword(argv[at], 'STOREDIST');
   if (form.store === 'flag' && isDistance) {
     request.storesDistance = true;
@@ -147,40 +152,45 @@ function readCenter(
   at: number,
   zset: ZSetValue | undefined,
 ): number | undefined {
-  const { outline } = request;
+  const { partialShape } = request;
   const left = argv.length - at - 1;
-  if (outline.size?.kind === 'polygon') return undefined;
-  if (isKeyword(argv[at], 'FROMMEMBER') && left >= 1 && (outline.center === undefined || outline.isNamed)) {
-    if (zset !== undefined) outline.center = memberPoint(request, zset, arg(argv, at + 1));
-    outline.isNamed = true;
+  if (partialShape.size?.kind === 'polygon') return undefined;
+  if (
+    isKeyword(argv[at], 'FROMMEMBER') &&
+    left >= 1 &&
+    (partialShape.center === undefined || partialShape.isFromMember)
+  ) {
+    if (zset !== undefined) partialShape.center = memberPoint(request, zset, arg(argv, at + 1));
+    partialShape.isFromMember = true;
     return 2;
   }
-  if (isKeyword(argv[at], 'FROMLONLAT') && left >= 2 && !outline.isNamed) {
-    outline.center = pointArg(arg(argv, at + 1), arg(argv, at + 2));
+  if (isKeyword(argv[at], 'FROMLONLAT') && left >= 2 && !partialShape.isFromMember) {
+    partialShape.center = pointArg(arg(argv, at + 1), arg(argv, at + 2));
     return 3;
   }
   return undefined;
 }
 
 function readSize(request: SearchRequest, argv: Argv, at: number): number | undefined {
-  const { outline } = request;
+  const { partialShape } = request;
   const left = argv.length - at - 1;
-  if (isKeyword(argv[at], 'BYRADIUS') && left >= 2 && (outline.size?.kind ?? 'circle') === 'circle') {
+  if (isKeyword(argv[at], 'BYRADIUS') && left >= 2 && (partialShape.size?.kind ?? 'circle') === 'circle') {
     readRadius(request, argv, at + 1);
     return 3;
   }
-  if (isKeyword(argv[at], 'BYBOX') && left >= 3 && (outline.size?.kind ?? 'box') === 'box') {
-    outline.size = { kind: 'box', ...boxArgs(arg(argv, at + 1), arg(argv, at + 2)) };
-    outline.unitM = unitArg(arg(argv, at + 3));
+  if (isKeyword(argv[at], 'BYBOX') && left >= 3 && (partialShape.size?.kind ?? 'box') === 'box') {
+    partialShape.size = { kind: 'box', ...boxArgs(arg(argv, at + 1), arg(argv, at + 2)) };
+    partialShape.metresPerUnit = unitArg(arg(argv, at + 3));
     return 4;
   }
   return undefined;
 }
 
 /** Parses BYPOLYGON. A polygon defines its own centre, so it can't be combined with FROMMEMBER or FROMLONLAT. */
-function readPolygon({ outline }: SearchRequest, argv: Argv, at: number): number | undefined {
-  const hasOther = outline.size !== undefined && outline.size.kind !== 'polygon';
-  const hasCenter = outline.size === undefined && (outline.center !== undefined || outline.isNamed);
+function readPolygon({ partialShape }: SearchRequest, argv: Argv, at: number): number | undefined {
+  const hasOther = partialShape.size !== undefined && partialShape.size.kind !== 'polygon';
+  const hasCenter =
+    partialShape.size === undefined && (partialShape.center !== undefined || partialShape.isFromMember);
   if (!isKeyword(argv[at], 'BYPOLYGON') || at + 1 >= argv.length || hasOther || hasCenter) return undefined;
   const count = integerArg(arg(argv, at + 1), BAD_VERTEX_COUNT);
   const end = at + 2 + 2 * count;
@@ -188,8 +198,8 @@ function readPolygon({ outline }: SearchRequest, argv: Argv, at: number): number
     throw new ErrorReply(`ERR ${argv[0]} BYPOLYGON must have at least 3 vertices`);
   const vertices: Point[] = [];
   for (let i = at + 2; i < end; i += 2) vertices.push(pointArg(arg(argv, i), arg(argv, i + 1)));
-  outline.size = polygonOf(vertices);
-  outline.center = outline.size.center;
+  partialShape.size = createPolygon(vertices);
+  partialShape.center = partialShape.size.center;
   return end - at;
 }
 
@@ -197,17 +207,17 @@ function readPolygon({ outline }: SearchRequest, argv: Argv, at: number): number
  * Validates the combination of options after parsing.
  * @throws ErrorReply if they conflict
  */
-export function checkRequest(request: SearchRequest, argv: Argv, form: SearchForm): void {
-  const { outline, withDistance, withHash, withPoint } = request;
+export function checkRequest(request: SearchRequest, argv: Argv, form: SearchGrammar): void {
+  const { partialShape, withDistance, withHash, withPoint } = request;
   if (request.storeKey !== undefined && (withDistance || withHash || withPoint)) {
     const what = form.store === 'flag' ? 'GEOSEARCHSTORE' : 'STORE option in GEORADIUS';
     throw new ErrorReply(`ERR ${what} is not compatible with WITHDIST, WITHHASH and WITHCOORD options`);
   }
-  if (form.hasShapeOptions && outline.center === undefined && !outline.isNamed)
+  if (form.hasShapeOptions && partialShape.center === undefined && !partialShape.isFromMember)
     throw new ErrorReply(`ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for ${argv[0]}`);
-  if (form.hasShapeOptions && outline.size === undefined)
+  if (form.hasShapeOptions && partialShape.size === undefined)
     throw new ErrorReply(
       `ERR exactly one of ${request.compat.namesPolygons ? 'BYRADIUS, BYBOX and BYPOLYGON' : 'BYRADIUS and BYBOX'} can be specified for ${argv[0]}`,
     );
-  if (request.any && request.count === 0) throw ANY_WITHOUT_COUNT;
+  if (request.acceptsAnyMatches && request.count === 0) throw ANY_WITHOUT_COUNT;
 }

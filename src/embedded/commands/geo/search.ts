@@ -1,22 +1,22 @@
 /** Geo commands that search an area: GEOSEARCH, GEOSEARCHSTORE and the older GEORADIUS family. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, type Reply } from '../../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../../core/command/command.ts';
 import { type KeySpec, keyAt, keysAfter } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { fitsList, readZSet, ZSetValue } from '../../keyspace/value/zset.ts';
+import { fitsListpack, lookUpZSetForRead, ZSetValue } from '../../keyspace/value/zset.ts';
 import { pointArg } from './argument.ts';
-import { interleaveCell, type Point, pointOf } from './geohash.ts';
+import { decodeScore, interleaveCell, type Point } from './geohash.ts';
 import { formatDistance, pointReply } from './member.ts';
 import {
   checkRequest,
   memberPoint,
   readOptions,
   readRadius,
-  type SearchForm,
+  type SearchGrammar,
   SearchRequest,
 } from './search-option.ts';
 import { coveringCells, distanceWithinM, type Shape } from './shape.ts';
@@ -29,7 +29,7 @@ interface GeoMatch {
   readonly distanceM: number;
 }
 
-const row = { group: 'geo' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'geo' } as const satisfies Partial<CommandSpec>;
 const COMPLEXITY =
   'O(N + log M) where N is the number of members in the cells around the shape and M the size of the sorted set.';
 const WITH_OPTIONS_SYNTAX = '[WITHCOORD] [WITHDIST] [WITHHASH]';
@@ -39,7 +39,7 @@ const SHAPE_SYNTAX =
 
 export const geosearch = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'geosearch',
     summary: 'Returns the members within a circle or a box.',
     since: '6.2.0',
@@ -56,7 +56,7 @@ export const geosearch = command(
 
 export const geosearchstore = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'geosearchstore',
     summary: 'Finds the members within a circle or a box, and stores them at a key.',
     since: '6.2.0',
@@ -73,12 +73,12 @@ export const geosearchstore = command(
 );
 
 function searchByOptions(ctx: Context, argv: Argv, source: number, target: ByteString | undefined): Reply {
-  const form: SearchForm = {
+  const form: SearchGrammar = {
     hasShapeOptions: true,
     store: target === undefined ? 'none' : 'flag',
     hasPolygons: ctx.compat.searchesPolygons,
   };
-  const zset = readZSet(ctx, arg(argv, source));
+  const zset = lookUpZSetForRead(ctx, arg(argv, source));
   const request = new SearchRequest(ctx.compat);
   request.storeKey = target;
   readOptions(request, argv, source + 1, { form, zset });
@@ -94,10 +94,10 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
   const name = `georadius${around === 'member' ? 'bymember' : ''}${isReadonly ? '_ro' : ''}`;
   const radiusAt = around === 'member' ? 3 : 4;
   const options = radiusAt + 2;
-  const form: SearchForm = { hasShapeOptions: false, store: isReadonly ? 'none' : 'key' };
+  const form: SearchGrammar = { hasShapeOptions: false, store: isReadonly ? 'none' : 'key' };
   return command(
     {
-      ...row,
+      ...baseSpec,
       name,
       summary: `Returns the members within a radius of a ${around === 'member' ? 'member' : 'position'}. Use GEOSEARCH instead.`,
       since: isReadonly ? '3.2.10' : '3.2.0',
@@ -105,7 +105,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
       arity: -options,
       flags: isReadonly ? 'readonly' : 'write denyoom movablekeys',
       acl: `${isReadonly ? 'read' : 'write'} geo slow`,
-      keys: [keyAt(1, 'RO ACCESS'), ...(isReadonly ? [] : targetKeys(options))],
+      keys: [keyAt(1, 'RO ACCESS'), ...(isReadonly ? [] : storeKeySpecs(options))],
       syntax: `key ${around === 'member' ? 'member' : 'longitude latitude'} radius unit(M|KM|FT|MI) ${WITH_OPTIONS_SYNTAX} [count(COUNT count [ANY${
         around === 'member' ? '' : ' +6.2.0'
       }])] [order(ASC|DESC)]${isReadonly ? '' : ' [STORE key@1] [STOREDIST key@2]'}`,
@@ -113,10 +113,10 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
       deprecated: ['6.2.0', instead],
     },
     (ctx, argv) => {
-      const zset = readZSet(ctx, arg(argv, 1));
+      const zset = lookUpZSetForRead(ctx, arg(argv, 1));
       const request = new SearchRequest(ctx.compat);
-      if (around === 'place') request.outline.center = pointArg(arg(argv, 2), arg(argv, 3));
-      else if (zset !== undefined) request.outline.center = memberPoint(request, zset, arg(argv, 2));
+      if (around === 'place') request.partialShape.center = pointArg(arg(argv, 2), arg(argv, 3));
+      else if (zset !== undefined) request.partialShape.center = memberPoint(request, zset, arg(argv, 2));
       // If the key doesn't exist, Redis doesn't validate the radius of GEORADIUSBYMEMBER.
       if (around === 'place' || zset !== undefined) readRadius(request, argv, radiusAt);
       readOptions(request, argv, options, { form, zset });
@@ -126,7 +126,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
   );
 }
 
-function targetKeys(from: number): readonly KeySpec[] {
+function storeKeySpecs(from: number): readonly KeySpec[] {
   return ['STORE', 'STOREDIST'].map((keyword) =>
     keysAfter(keyword, from, { lastKey: 0, step: 1, limit: 0 }, 'OW UPDATE'),
   );
@@ -158,10 +158,10 @@ function replyOrStore(
 
 /** Returns the members inside the search area, in the requested order. */
 function search(zset: ZSetValue, request: SearchRequest): readonly GeoMatch[] {
-  const { count, any } = request;
+  const { count, acceptsAnyMatches } = request;
   // COUNT without ANY asks for the nearest members, so they must be sorted.
-  const order = request.order ?? (count > 0 && !any ? 'asc' : undefined);
-  const found = membersWithin(zset, request.shape, any ? count : Number.POSITIVE_INFINITY);
+  const order = request.order ?? (count > 0 && !acceptsAnyMatches ? 'asc' : undefined);
+  const found = membersWithin(zset, request.shape, acceptsAnyMatches ? count : Number.POSITIVE_INFINITY);
   if (order !== undefined) {
     const sign = order === 'asc' ? 1 : -1;
     found.sort((a, b) => sign * (a.distanceM - b.distanceM));
@@ -173,10 +173,10 @@ function membersWithin(zset: ZSetValue, shape: Shape, limit: number): GeoMatch[]
   const found: GeoMatch[] = [];
   const visit = (score: number, member: ByteString): void => {
     if (found.length >= limit) return;
-    const point = pointOf(score);
+    const point = decodeScore(score);
     const distanceM = distanceWithinM(shape, point);
     if (distanceM === undefined) return;
-    workMeter.need(BYTES.pushed + 3 * BYTES.object);
+    allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed + 3 * ESTIMATED_BYTES.object);
     found.push({ member, score, point, distanceM });
   };
   for (const cell of coveringCells(shape)) {
@@ -194,11 +194,11 @@ function matchReply(
   { member, distanceM, score, point }: GeoMatch,
   request: SearchRequest,
 ): Reply {
-  const { withDistance, withHash, withPoint, outline } = request;
+  const { withDistance, withHash, withPoint, partialShape } = request;
   if (!withDistance && !withHash && !withPoint) return member;
-  workMeter.need(4 * BYTES.tuple + 5 * BYTES.object);
+  allocationMeter.reserveOrThrow(4 * ESTIMATED_BYTES.tuple + 5 * ESTIMATED_BYTES.object);
   const reply: Reply[] = [member];
-  if (withDistance) reply.push(formatDistance(distanceM / outline.unitM));
+  if (withDistance) reply.push(formatDistance(distanceM / partialShape.metresPerUnit));
   if (withHash) reply.push(Math.trunc(score));
   if (withPoint) reply.push(pointReply(ctx, point));
   return reply;
@@ -208,21 +208,21 @@ function store(
   ctx: Context,
   key: ByteString,
   found: readonly GeoMatch[],
-  { storesDistance, outline }: SearchRequest,
+  { storesDistance, partialShape }: SearchRequest,
   event: string,
 ): Reply {
   if (found.length === 0) {
     if (ctx.db.delete(key)) ctx.wrote('g', 'del', key);
     return 0;
   }
-  workMeter.need(found.length * BYTES.member);
+  allocationMeter.reserveOrThrow(found.length * ESTIMATED_BYTES.member);
   const stored = new ZSetValue();
   // Choose the encoding before adding members. If the set started as a listpack and was converted later, a score of -0
   // would already have become 0.
   const members = found.map(({ member }) => member);
-  if (!fitsList(members, ctx.config)) stored.convertToTree();
+  if (!fitsListpack(members, ctx.config)) stored.convertToTree();
   for (const { member, score, distanceM } of found)
-    stored.add(storesDistance ? distanceM / outline.unitM : score, member, ctx.config);
+    stored.add(storesDistance ? distanceM / partialShape.metresPerUnit : score, member, ctx.config);
   ctx.db.replace(key, stored);
   ctx.wrote('z', event, key, found.length);
   return found.length;

@@ -48,7 +48,7 @@ export function distanceWithinM(shape: Shape, point: Point): number | undefined 
 }
 
 /** A margin that exceeds any rounding error, applied both in metres and relative to the distance. */
-const TOLERANCE = 1e-6;
+const ROUNDING_TOLERANCE = 1e-6;
 
 /**
  * Whether a point is too far north or south to be in the area, judging by latitude alone. This rules out half of the
@@ -58,11 +58,11 @@ function isOutsideLatitudeRange(shape: Shape, { latitude }: Point): boolean {
   if (shape.kind === 'polygon') return false;
   const reachM = shape.kind === 'circle' ? shape.radiusM : shape.heightM / 2;
   const northM = toRadians(Math.abs(latitude - shape.center.latitude)) * EARTH_RADIUS_M;
-  return northM > reachM * (1 + TOLERANCE) + TOLERANCE;
+  return northM > reachM * (1 + ROUNDING_TOLERANCE) + ROUNDING_TOLERANCE;
 }
 
 /** Builds a polygon. Its centre is the 3D centroid of the vertices, projected onto the globe. */
-export function polygonOf(vertices: readonly Point[]): Polygon {
+export function createPolygon(vertices: readonly Point[]): Polygon {
   let [x, y, z] = [0, 0, 0];
   for (const { longitude, latitude } of vertices) {
     const [across, up] = [toRadians(longitude), toRadians(latitude)];
@@ -128,7 +128,7 @@ export function coveringCells(shape: Shape): readonly Cell[] {
   const isFine = middle.step >= 2;
   const cells: Cell[] = [];
   for (const [east, north] of NEIGHBOUR_OFFSETS) {
-    if (isFine && isOutOfReach(extent, bounds, east, north)) continue;
+    if (isFine && isNeighbourOutsideBounds(extent, bounds, east, north)) continue;
     const cell = neighbour(middle, east, north);
     const last = cells.length > 1 ? cells.at(-1) : undefined;
     if (last === undefined || last.column !== cell.column || last.row !== cell.row) cells.push(cell);
@@ -139,7 +139,7 @@ export function coveringCells(shape: Shape): readonly Cell[] {
 /** Returns the cell containing the centre, in the finest grid where that cell and its neighbours cover the area. */
 function middleCell(shape: Shape, bounds: Extent): Cell {
   const { center } = shape;
-  const step = stepFor(reachM(shape), center.latitude);
+  const step = estimateGridStep(boundingRadiusM(shape), center.latitude);
   const cell = cellAt(center, step);
   const reach = {
     north: extentOf(neighbour(cell, 0, 1)).maxLatitude,
@@ -156,7 +156,7 @@ function middleCell(shape: Shape, bounds: Extent): Cell {
 }
 
 /** How far the area extends from its centre. */
-function reachM(shape: Shape): number {
+function boundingRadiusM(shape: Shape): number {
   if (shape.kind === 'circle') return shape.radiusM;
   if (shape.kind === 'box') return Math.hypot(shape.widthM / 2, shape.heightM / 2);
   const { minLongitude, maxLongitude, minLatitude, maxLatitude } = shape.bounds;
@@ -166,7 +166,7 @@ function reachM(shape: Shape): number {
   return Math.max(...corners);
 }
 
-function stepFor(radiusM: number, latitude: number): number {
+function estimateGridStep(radiusM: number, latitude: number): number {
   if (radiusM === 0) return MAX_STEP;
   let step = -1;
   for (let reachM = radiusM; reachM < MERCATOR_MAX_M; reachM *= 2) step++;
@@ -190,7 +190,7 @@ function wrapAround(from: number, by: number, cells: number): number {
   return by === 0 ? from : (from + by + cells) % cells;
 }
 
-function isOutOfReach(cell: Extent, bounds: Extent, east: number, north: number): boolean {
+function isNeighbourOutsideBounds(cell: Extent, bounds: Extent, east: number, north: number): boolean {
   return (
     (north < 0 && cell.minLatitude < bounds.minLatitude) ||
     (north > 0 && cell.maxLatitude > bounds.maxLatitude) ||

@@ -11,11 +11,11 @@ import { mayExpireAt, readConditions } from '../../core/key/expire-condition.ts'
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
-import { fieldExpireTimeArg, fieldsArg, findFields, lookUpAndParse } from './field-list.ts';
-import { readHash } from './read.ts';
-import { writeHash } from './write.ts';
+import { fieldExpireTimeArg, fieldsArg, findFieldsKeyword, lookUpAndParse } from './field-list.ts';
+import { lookUpHashForRead } from './read.ts';
+import { lookUpHashForWrite } from './write.ts';
 
-const CONDITION = /^(nx|xx|gt|lt)$/i;
+const CONDITION_PATTERN = /^(nx|xx|gt|lt)$/i;
 const NO_COUNT = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 
 /** The status codes that these commands return, one for each field in the request. */
@@ -25,7 +25,7 @@ const CONDITION_NOT_MET = 0;
 const DONE = 1;
 const DELETED = 2;
 
-const row = {
+const baseSpec = {
   since: '7.4.0',
   valkeySince: '9.0.0',
   group: 'hash',
@@ -45,7 +45,7 @@ const EXPIRE_COMMANDS: readonly (readonly [name: string, form: TimeForm, time: s
 export const hashExpireCommands: readonly Command[] = EXPIRE_COMMANDS.map(([name, form, time]) =>
   command(
     {
-      ...row,
+      ...baseSpec,
       name,
       summary: `Sets the expiry of hash fields, in ${time.replaceAll('-', ' ')}.`,
       arity: -6,
@@ -65,7 +65,7 @@ interface ExpireRequest {
 
 function readExpire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): ExpireRequest {
   if (ctx.compat.treatsFieldsAsValkey) {
-    const at = findFields(argv, 3);
+    const at = findFieldsKeyword(argv, 3);
     const conditions = readConditions(argv, at);
     const fields = fieldsArg(ctx, argv, at);
     return { atMs: fieldExpireTimeArg(ctx, argv[2], form, name), conditions, fields };
@@ -74,7 +74,7 @@ function readExpire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string):
   const flexible = ctx.compat.readsFieldOptionsAnywhere ? readInAnyOrder(argv) : undefined;
   if (flexible !== undefined && !(flexible instanceof ErrorReply)) return { atMs, ...flexible };
   if (flexible !== undefined && ctx.compat.rewordsFieldErrors) throw flexible;
-  const end = CONDITION.test(argv[3]) ? 4 : 3;
+  const end = CONDITION_PATTERN.test(argv[3]) ? 4 : 3;
   return {
     atMs,
     conditions: readConditions(argv, end),
@@ -91,7 +91,7 @@ function readInAnyOrder(argv: Argv<-6>): Omit<ExpireRequest, 'atMs'> | ErrorRepl
   let fields: readonly ByteString[] | undefined;
   for (let at = 3; at < argv.length; at++) {
     const argument = arg(argv, at);
-    if (CONDITION.test(argument)) {
+    if (CONDITION_PATTERN.test(argument)) {
       conditions.add(toUpper(argument));
       continue;
     }
@@ -114,7 +114,7 @@ function readInAnyOrder(argv: Argv<-6>): Omit<ExpireRequest, 'atMs'> | ErrorRepl
 function expire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): Reply {
   const { hash, request } = lookUpAndParse(
     ctx,
-    () => writeHash(ctx, argv[1]),
+    () => lookUpHashForWrite(ctx, argv[1]),
     () => readExpire(ctx, argv, form, name),
   );
   const { atMs, conditions, fields } = request;
@@ -126,7 +126,12 @@ function expire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): Rep
       : CONDITION_NOT_MET;
   });
   const answered = (reply: number): readonly ByteString[] => fields.filter((_, i) => replies[i] === reply);
-  notifyAndPropagateExpiries(ctx, argv[1], { hash, atMs, set: answered(DONE), deleted: answered(DELETED) });
+  notifyAndPropagateExpiries(ctx, argv[1], {
+    hash,
+    atMs,
+    updated: answered(DONE),
+    deleted: answered(DELETED),
+  });
   return replies;
 }
 
@@ -144,7 +149,7 @@ export function setExpiry(ctx: Context, hash: HashValue, field: ByteString, atMs
 export interface ChangedFields {
   readonly hash: HashValue;
   readonly atMs: number;
-  readonly set: readonly ByteString[];
+  readonly updated: readonly ByteString[];
   readonly deleted: readonly ByteString[];
 }
 
@@ -152,13 +157,13 @@ export interface ChangedFields {
 export function notifyAndPropagateExpiries(
   ctx: Context,
   key: ByteString,
-  { hash, atMs, set, deleted }: ChangedFields,
+  { hash, atMs, updated, deleted }: ChangedFields,
 ): void {
   ctx.effect();
-  if (set.length > 0) {
+  if (updated.length > 0) {
     ctx.server.fieldExpiry.watch(ctx.db, key, hash);
-    ctx.effect('HPEXPIREAT', key, String(atMs), 'FIELDS', String(set.length), ...set);
-    ctx.wroteFields('hexpire', key, set);
+    ctx.effect('HPEXPIREAT', key, String(atMs), 'FIELDS', String(updated.length), ...updated);
+    ctx.wroteFields('hexpire', key, updated);
   }
   if (deleted.length === 0) return;
   ctx.effect('HDEL', key, ...deleted);
@@ -168,7 +173,7 @@ export function notifyAndPropagateExpiries(
 
 export const hpersist = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'hpersist',
     summary: 'Removes the expiry from hash fields.',
     arity: -5,
@@ -178,7 +183,7 @@ export const hpersist = command(
   (ctx, argv) => {
     const { hash, request: fields } = lookUpAndParse(
       ctx,
-      () => writeHash(ctx, argv[1]),
+      () => lookUpHashForWrite(ctx, argv[1]),
       () => fieldsArg(ctx, argv, 2),
     );
     if (hash === undefined) return fields.map(() => NO_FIELD);
@@ -203,7 +208,7 @@ const TTL_COMMANDS: readonly (readonly [name: string, unitMs: number, isLeft: bo
 export const hashTimeCommands: readonly Command[] = TTL_COMMANDS.map(([name, unitMs, isLeft, what]) =>
   command(
     {
-      ...row,
+      ...baseSpec,
       name,
       summary: `Returns ${what}.`,
       arity: -5,
@@ -216,7 +221,7 @@ export const hashTimeCommands: readonly Command[] = TTL_COMMANDS.map(([name, uni
     (ctx, argv) => {
       const { hash, request: fields } = lookUpAndParse(
         ctx,
-        () => readHash(ctx, argv[1]),
+        () => lookUpHashForRead(ctx, argv[1]),
         () => fieldsArg(ctx, argv, 2, { wrongCount: SYNTAX }),
       );
       const fromMs = isLeft ? ctx.nowMs() : 0;

@@ -38,7 +38,7 @@ export function lookUpAndParse<Read>(
 }
 
 /** The errors that `fieldsArg` throws for an invalid field count, which differ between commands. */
-export interface FieldMessages {
+export interface FieldCountErrors {
   readonly noCount?: ErrorReply;
   /** The error for any invalid count when imitating Valkey. Not used when imitating Redis. */
   readonly wrongCount?: ErrorReply;
@@ -49,7 +49,7 @@ export function fieldsArg(
   { compat }: Context,
   argv: readonly ByteString[],
   at: number,
-  { noCount = NOT_POSITIVE, wrongCount = BAD_COUNT }: FieldMessages = {},
+  { noCount = NOT_POSITIVE, wrongCount = BAD_COUNT }: FieldCountErrors = {},
 ): readonly ByteString[] {
   const isValkey = compat.treatsFieldsAsValkey;
   if (!isKeyword(argv[at], 'FIELDS')) throw isValkey ? SYNTAX : NO_FIELDS;
@@ -81,7 +81,7 @@ export function fieldExpireTimeArg(
 }
 
 /** Finds the FIELDS keyword at or after index `from`, as Valkey does. @throws ErrorReply if it is missing */
-export function findFields(argv: readonly ByteString[], from: number): number {
+export function findFieldsKeyword(argv: readonly ByteString[], from: number): number {
   const at = argv.findIndex((arg, i) => i >= from && i < argv.length - 1 && isKeyword(arg, 'FIELDS'));
   if (at < 0) throw BAD_COUNT;
   return at;

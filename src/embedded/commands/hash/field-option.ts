@@ -10,9 +10,9 @@ import { int64Arg } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { EX, EXAT, PX, PXAT, type TimeForm } from '../../core/command/expire-time.ts';
 import type { Context } from '../../core/run/context.ts';
-import { BAD_COUNT, fieldExpireTimeArg, fieldsArg, findFields } from './field-list.ts';
+import { BAD_COUNT, fieldExpireTimeArg, fieldsArg, findFieldsKeyword } from './field-list.ts';
 
-const TIMES: ReadonlyMap<string, TimeForm> = new Map([
+const TIME_FORMS: ReadonlyMap<string, TimeForm> = new Map([
   ['EX', EX],
   ['PX', PX],
   ['EXAT', EXAT],
@@ -29,18 +29,18 @@ export interface Options {
   /** NX or XX, which apply to the key rather than the fields. */
   keyCondition?: string;
   /** The arguments after `numfields`: fields, or field-value pairs. */
-  words: readonly ByteString[];
+  fieldArgs: readonly ByteString[];
 }
 
 /** Describes the options that a command accepts besides EX, PX, EXAT and PXAT. */
 export interface Grammar {
   readonly name: 'hgetex' | 'hsetex';
-  readonly other: 'KEEPTTL' | 'PERSIST';
+  readonly ttlFlag: 'KEEPTTL' | 'PERSIST';
   /**
    * The number of arguments per field: 1 for a name, or 2 for a name and a value. With 2, the command also accepts FNX
    * and FXX.
    */
-  readonly width: 1 | 2;
+  readonly argsPerField: 1 | 2;
 }
 
 /** @throws ErrorReply for invalid or conflicting options */
@@ -53,31 +53,31 @@ export function readOptions(ctx: Context, argv: Argv<-5>, grammar: Grammar): Opt
 }
 
 /** Parses HGETEX like Redis 8.0: at most one option, followed by the fields. */
-function readFixedPositions(ctx: Context, argv: Argv<-5>, { name, other }: Grammar): Options {
+function readFixedPositions(ctx: Context, argv: Argv<-5>, { name, ttlFlag: other }: Grammar): Options {
   const argument = argv[2].toUpperCase();
-  const form = TIMES.get(argument);
+  const form = TIME_FORMS.get(argument);
   if (form === undefined)
     return argument === other
-      ? { other, words: fieldsArg(ctx, argv, 3) }
-      : { words: fieldsArg(ctx, argv, 2) };
-  return { atMs: fieldExpireTimeArg(ctx, argv[3], form, name), words: fieldsArg(ctx, argv, 4) };
+      ? { other, fieldArgs: fieldsArg(ctx, argv, 3) }
+      : { fieldArgs: fieldsArg(ctx, argv, 2) };
+  return { atMs: fieldExpireTimeArg(ctx, argv[3], form, name), fieldArgs: fieldsArg(ctx, argv, 4) };
 }
 
 function readSequentially(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
-  const options: Options = { words: [] };
+  const options: Options = { fieldArgs: [] };
   for (let i = 2; i < argv.length; i++) {
     const given = arg(argv, i);
     const argument = given.toUpperCase();
-    const form = TIMES.get(argument);
+    const form = TIME_FORMS.get(argument);
     if (argument === 'FIELDS') i += readFields(ctx, argv, i, options, grammar);
-    else if (grammar.width === 2 && (argument === 'FNX' || argument === 'FXX')) {
+    else if (grammar.argsPerField === 2 && (argument === 'FNX' || argument === 'FXX')) {
       if (options.condition !== undefined)
         throw new ErrorReply('ERR Only one of FXX or FNX arguments can be specified');
       options.condition = argument;
-    } else if (form !== undefined || argument === grammar.other) {
+    } else if (form !== undefined || argument === grammar.ttlFlag) {
       if (options.atMs !== undefined || options.other !== undefined)
         throw new ErrorReply(
-          `ERR Only one of EX, PX, EXAT, PXAT or ${grammar.other} arguments can be specified`,
+          `ERR Only one of EX, PX, EXAT, PXAT or ${grammar.ttlFlag} arguments can be specified`,
         );
       if (form === undefined) options.other = argument;
       else {
@@ -86,7 +86,7 @@ function readSequentially(ctx: Context, argv: Argv<-5>, grammar: Grammar): Optio
       }
     } else throw new ErrorReply(`ERR unknown argument: ${given}`);
   }
-  if (options.words.length === 0) throw new ErrorReply('ERR missing FIELDS argument');
+  if (options.fieldArgs.length === 0) throw new ErrorReply('ERR missing FIELDS argument');
   return options;
 }
 
@@ -99,32 +99,32 @@ function readFields(
   argv: Argv<-5>,
   at: number,
   options: Options,
-  { name, width }: Grammar,
+  { name, argsPerField }: Grammar,
 ): number {
-  if (options.words.length > 0) throw new ErrorReply('ERR FIELDS keyword specified multiple times');
+  if (options.fieldArgs.length > 0) throw new ErrorReply('ERR FIELDS keyword specified multiple times');
   const count = parseInt64(argv[at + 1] ?? ('' as ByteString));
   if (count === undefined || count < 1 || count >= 2 ** 31)
     throw new ErrorReply('ERR invalid number of fields');
-  const length = Number(count) * width;
+  const length = Number(count) * argsPerField;
   const end = at + 2 + length;
   if (!compat.readsFieldOptionsAnywhere && end !== argv.length) throw wrongArity(name);
   if (end > argv.length) throw new ErrorReply('ERR wrong number of arguments');
-  options.words = argv.slice(at + 2, end);
+  options.fieldArgs = argv.slice(at + 2, end);
   return 1 + length;
 }
 
 /** Groups of mutually exclusive options. Repeating the same option is allowed. */
 const EXCLUSIVE_OPTIONS: Readonly<Record<Grammar['name'], readonly (readonly string[])[]>> = {
-  hgetex: [[...TIMES.keys(), 'PERSIST']],
+  hgetex: [[...TIME_FORMS.keys(), 'PERSIST']],
   hsetex: [
-    [...TIMES.keys(), 'KEEPTTL'],
+    [...TIME_FORMS.keys(), 'KEEPTTL'],
     ['FNX', 'FXX'],
     ['NX', 'XX'],
   ],
 };
 
-function readAsValkey(ctx: Context, argv: Argv<-5>, { name, width }: Grammar): Options {
-  const at = findFields(argv, 2);
+function readAsValkey(ctx: Context, argv: Argv<-5>, { name, argsPerField }: Grammar): Options {
+  const at = findFieldsKeyword(argv, 2);
   const choices = EXCLUSIVE_OPTIONS[name];
   const chosen: (string | undefined)[] = choices.map(() => undefined);
   let time: ByteString | undefined;
@@ -133,17 +133,17 @@ function readAsValkey(ctx: Context, argv: Argv<-5>, { name, width }: Grammar): O
     const choice = choices.findIndex((words) => words.includes(argument));
     if (choice < 0 || (chosen[choice] ?? argument) !== argument) throw SYNTAX;
     chosen[choice] = argument;
-    if (!TIMES.has(argument)) continue;
+    if (!TIME_FORMS.has(argument)) continue;
     if (++i === at) throw SYNTAX;
     time = arg(argv, i);
   }
   const count = int64Arg(arg(argv, at + 1));
-  const words = argv.slice(at + 2);
-  if (count < 1 || words.length !== Number(count) * width) throw BAD_COUNT;
+  const fieldArgs = argv.slice(at + 2);
+  if (count < 1 || fieldArgs.length !== Number(count) * argsPerField) throw BAD_COUNT;
   const [lifetime, condition, keyCondition] = chosen;
-  const form = TIMES.get(lifetime ?? '');
+  const form = TIME_FORMS.get(lifetime ?? '');
   return {
-    words,
+    fieldArgs,
     ...(condition !== undefined && { condition }),
     ...(keyCondition !== undefined && { keyCondition }),
     ...(form === undefined

@@ -2,7 +2,7 @@
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
 import { fieldsArg, lookUpAndParse } from './field-list.ts';
-import { writeHash } from './write.ts';
+import { lookUpHashForWrite } from './write.ts';
 
 export const hgetdel = command(
   {
@@ -21,7 +21,7 @@ export const hgetdel = command(
   (ctx, argv) => {
     const { hash, request: fields } = lookUpAndParse(
       ctx,
-      () => writeHash(ctx, argv[1], argv),
+      () => lookUpHashForWrite(ctx, argv[1], argv),
       () => fieldsArg(ctx, argv, 2),
     );
     if (hash === undefined) return fields.map(() => null);

@@ -1,7 +1,7 @@
 /** HRANDFIELD: random fields of a hash. */
 
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { int64Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
@@ -15,7 +15,7 @@ import {
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
-import { readHash } from './read.ts';
+import { lookUpHashForRead } from './read.ts';
 
 const COUNT_OUT_OF_RANGE = new ErrorReply('ERR value is out of range');
 /** The largest count with WITHVALUES, where the reply has twice as many elements: LONG_MAX / 2. */
@@ -37,24 +37,24 @@ export const hrandfield = command(
     reply: 'string? | string[] with count | [string string][] with WITHVALUES',
   },
   (ctx, argv) => {
-    if (argv.length > 2) return severalFields(ctx, argv);
-    const hash = readHash(ctx, argv[1]);
+    if (argv.length > 2) return randomFieldsReply(ctx, argv);
+    const hash = lookUpHashForRead(ctx, argv[1]);
     return hash === undefined ? null : hash.fieldAt(randomIndex(hash.size, () => ctx.world.random()));
   },
 );
 
-function severalFields(ctx: Context, argv: Argv<-2>): Reply {
+function randomFieldsReply(ctx: Context, argv: Argv<-2>): Reply {
   const given = arg(argv, 2);
   const count = pickCountArg(given);
   const withValues = argv.length > 3;
   if (argv.length > 4 || (withValues && !isKeyword(argv[3], 'WITHVALUES'))) throw SYNTAX;
   if (withValues && isTooManyPairs(int64Arg(given))) throw COUNT_OUT_OF_RANGE;
-  const hash = readHash(ctx, argv[1]);
+  const hash = lookUpHashForRead(ctx, argv[1]);
   if (hash === undefined || count === 0) return EMPTY_ARRAY;
   if (count >= hash.size && !withValues) return hash.fields();
   const indexes = pickIndexes(ctx, hash, count);
   if (!withValues) return indexes.map((index) => hash.fieldAt(index));
-  workMeter.need(indexes.length * (BYTES.tuple + BYTES.pushed));
+  allocationMeter.reserveOrThrow(indexes.length * (ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.pushed));
   return ctx.resp === 2
     ? indexes.flatMap((index) => [hash.fieldAt(index), hash.valueAt(index)])
     : indexes.map((index) => [hash.fieldAt(index), hash.valueAt(index)]);

@@ -1,12 +1,12 @@
 /** Hash commands that read: one field, several, or all of them. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, MapReply, type Reply } from '../../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { cursorArg, scanOptions, scanReply } from '../../core/command/scan.ts';
-import { type NamedFields, NO_FIELDS, withoutExpired } from '../../core/key/expired-fields.ts';
+import { cursorArg, parseScanOptions, scanReply } from '../../core/command/scan.ts';
+import { type NamedFields, NO_FIELDS, withoutExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -28,7 +28,7 @@ export const hget = command(
     syntax: 'key field',
     reply: 'string?',
   },
-  (ctx, argv) => readHash(ctx, argv[1], argv[2])?.get(argv[2]) ?? null,
+  (ctx, argv) => lookUpHashForRead(ctx, argv[1], argv[2])?.get(argv[2]) ?? null,
 );
 
 export const hmget = command(
@@ -46,7 +46,7 @@ export const hmget = command(
     reply: 'string?[n]',
   },
   (ctx, argv) => {
-    const hash = readHash(ctx, argv[1], argv);
+    const hash = lookUpHashForRead(ctx, argv[1], argv);
     const values = new Array<Reply>(argv.length - 2);
     for (let i = 2; i < argv.length; i++) values[i - 2] = hash?.get(arg(argv, i)) ?? null;
     return values;
@@ -69,9 +69,9 @@ export const hgetall = command(
     reply: 'map',
   },
   (ctx, argv) => {
-    const hash = readHash(ctx, argv[1]);
+    const hash = lookUpHashForRead(ctx, argv[1]);
     if (hash === undefined) return EMPTY_MAP;
-    workMeter.need(hash.size * 2 * BYTES.pushed);
+    allocationMeter.reserveOrThrow(hash.size * 2 * ESTIMATED_BYTES.pushed);
     return new MapReply(hash.pairs());
   },
 );
@@ -91,7 +91,7 @@ export const hkeys = command(
     syntax: 'key',
     reply: 'string[*]',
   },
-  (ctx, argv) => readHash(ctx, argv[1])?.fields() ?? EMPTY_ARRAY,
+  (ctx, argv) => lookUpHashForRead(ctx, argv[1])?.fields() ?? EMPTY_ARRAY,
 );
 
 export const hvals = command(
@@ -109,7 +109,7 @@ export const hvals = command(
     syntax: 'key',
     reply: 'string[*]',
   },
-  (ctx, argv) => readHash(ctx, argv[1])?.values() ?? EMPTY_ARRAY,
+  (ctx, argv) => lookUpHashForRead(ctx, argv[1])?.values() ?? EMPTY_ARRAY,
 );
 
 export const hlen = command(
@@ -126,7 +126,7 @@ export const hlen = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readHash(ctx, argv[1], NO_FIELDS)?.size ?? 0,
+  (ctx, argv) => lookUpHashForRead(ctx, argv[1], NO_FIELDS)?.size ?? 0,
 );
 
 export const hexists = command(
@@ -143,7 +143,7 @@ export const hexists = command(
     syntax: 'key field',
     reply: 'integer',
   },
-  (ctx, argv) => (readHash(ctx, argv[1], argv[2])?.has(argv[2]) ? 1 : 0),
+  (ctx, argv) => (lookUpHashForRead(ctx, argv[1], argv[2])?.has(argv[2]) ? 1 : 0),
 );
 
 export const hstrlen = command(
@@ -160,7 +160,7 @@ export const hstrlen = command(
     syntax: 'key field',
     reply: 'integer',
   },
-  (ctx, argv) => readHash(ctx, argv[1], argv[2])?.get(argv[2])?.length ?? 0,
+  (ctx, argv) => lookUpHashForRead(ctx, argv[1], argv[2])?.get(argv[2])?.length ?? 0,
 );
 
 export const hscan = command(
@@ -179,13 +179,13 @@ export const hscan = command(
   },
   (ctx, argv) => {
     const cursor = cursorArg(argv[2], ctx.compat);
-    const hash = readHash(ctx, argv[1]);
+    const hash = lookUpHashForRead(ctx, argv[1]);
     if (hash === undefined) return scanReply(0, EMPTY_ARRAY);
-    const { count, accepts, omitsValues } = scanOptions(ctx.compat, argv, 'hash');
+    const { count, matchesPattern, omitsValues } = parseScanOptions(ctx.compat, argv, 'hash');
     const found: ByteString[] = [];
     const next = hash.scan(cursor, count, (field, value) => {
-      if (accepts !== undefined && !accepts(field)) return;
-      workMeter.need(2 * BYTES.pushed);
+      if (matchesPattern !== undefined && !matchesPattern(field)) return;
+      allocationMeter.reserveOrThrow(2 * ESTIMATED_BYTES.pushed);
       found.push(field);
       if (!omitsValues) found.push(value);
     });
@@ -194,6 +194,6 @@ export const hscan = command(
 );
 
 /** Looks up a hash for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
-  return withoutExpired(ctx, key, expectClass(ctx.db.read(key), HashValue), named);
+export function lookUpHashForRead(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
+  return withoutExpiredFields(ctx, key, expectClass(ctx.db.read(key), HashValue), named);
 }

@@ -4,7 +4,7 @@ import { wrongArity } from '../../../base/error-reply.ts';
 import { OK } from '../../../base/reply.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { type NamedFields, NO_FIELDS, withoutExpired } from '../../core/key/expired-fields.ts';
+import { type NamedFields, NO_FIELDS, withoutExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -58,7 +58,7 @@ function setFields(ctx: Context, argv: Argv<-4>, name: string): number {
     argv.length === 4
       ? Number(hash.set(argv[2], argv[3], ctx.keyspace))
       : hash.setPairs(argv as readonly ByteString[], 2, ctx.keyspace);
-  if (hash.expires) for (let i = 2; i < argv.length; i += 2) hash.clearExpiry(arg(argv, i));
+  if (hash.hasFieldTtls) for (let i = 2; i < argv.length; i += 2) hash.clearExpiry(arg(argv, i));
   // Listing the fields would slow down every HSET, so it is only done if events are on.
   if (ctx.keyspace.eventMask === 0) ctx.wrote('h', 'hset', key, (argv.length - 2) >>> 1);
   else
@@ -111,7 +111,7 @@ export const hdel = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const hash = writeHash(ctx, key, NO_FIELDS);
+    const hash = lookUpHashForWrite(ctx, key, NO_FIELDS);
     if (hash === undefined) return 0;
     const fields: ByteString[] | undefined = ctx.keyspace.eventMask === 0 ? undefined : [];
     let deleted = 0;
@@ -129,8 +129,12 @@ export const hdel = command(
 );
 
 /** Looks up a hash for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
-  return withoutExpired(ctx, key, expectClass(ctx.db.write(key), HashValue), named);
+export function lookUpHashForWrite(
+  ctx: Context,
+  key: ByteString,
+  named?: NamedFields,
+): HashValue | undefined {
+  return withoutExpiredFields(ctx, key, expectClass(ctx.db.write(key), HashValue), named);
 }
 
 /**
@@ -138,7 +142,7 @@ export function writeHash(ctx: Context, key: ByteString, named?: NamedFields): H
  * @throws ErrorReply WRONGTYPE if the key holds another type
  */
 export function getOrCreateHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue {
-  const found = writeHash(ctx, key, named);
+  const found = lookUpHashForWrite(ctx, key, named);
   if (found !== undefined) return found;
   const made = new HashValue();
   ctx.db.put(key, made);

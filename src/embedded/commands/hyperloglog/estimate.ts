@@ -2,21 +2,21 @@
  * Estimates how many different elements were added to a HyperLogLog, from its registers. The algorithm is from Otmar
  * Ertl, "New cardinality estimation algorithms for HyperLogLog sketches", arXiv:1702.01284.
  */
-import { REGISTERS, RUN_BITS } from './pattern.ts';
+import { REGISTER_COUNT, RUN_BITS } from './pattern.ts';
 
 const ALPHA = 0.7213475204444817;
 
 /** The estimated number of different elements for these registers. */
 export function estimate(registers: Uint8Array): number {
-  const counts = countValues(registers);
-  let z = REGISTERS * tau((REGISTERS - (counts[RUN_BITS + 1] ?? 0)) / REGISTERS);
+  const counts = buildRegisterHistogram(registers);
+  let z = REGISTER_COUNT * tau((REGISTER_COUNT - (counts[RUN_BITS + 1] ?? 0)) / REGISTER_COUNT);
   for (let run = RUN_BITS; run >= 1; run--) z = (z + (counts[run] ?? 0)) * 0.5;
-  z += REGISTERS * sigma((counts[0] ?? 0) / REGISTERS);
-  return Math.round((ALPHA * REGISTERS * REGISTERS) / z);
+  z += REGISTER_COUNT * sigma((counts[0] ?? 0) / REGISTER_COUNT);
+  return Math.round((ALPHA * REGISTER_COUNT * REGISTER_COUNT) / z);
 }
 
 /** Builds a histogram of register values. Reads four registers at a time, since most are 0 at low cardinalities. */
-function countValues(registers: Uint8Array): Int32Array {
+function buildRegisterHistogram(registers: Uint8Array): Int32Array {
   const counts = new Int32Array(64);
   const words = new Int32Array(registers.buffer, registers.byteOffset, registers.length / 4);
   let zeros = 0;

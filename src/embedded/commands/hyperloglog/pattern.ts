@@ -6,22 +6,22 @@
 import type { ByteString } from '../../../base/bytes.ts';
 
 /** The number of registers. */
-export const REGISTERS = 2 ** 14;
+export const REGISTER_COUNT = 2 ** 14;
 /** The number of hash bits left after selecting the register. */
 export const RUN_BITS = 50;
 /** The greatest value of a register. */
-const MAX_RUN = RUN_BITS + 1;
+const MAX_REGISTER_VALUE = RUN_BITS + 1;
 
-const SEED = 0xadc83b19;
-const FACTOR_HIGH = 0xc6a4a793 | 0;
-const FACTOR_LOW = 0x5bd1e995;
-const FACTOR_LOW_0 = FACTOR_LOW & 0xffff;
-const FACTOR_LOW_1 = FACTOR_LOW >>> 16;
+const MURMUR_SEED = 0xadc83b19;
+const MURMUR_FACTOR_HIGH = 0xc6a4a793 | 0;
+const MURMUR_FACTOR_LOW = 0x5bd1e995;
+const MURMUR_FACTOR_BITS_0_15 = MURMUR_FACTOR_LOW & 0xffff;
+const MURMUR_FACTOR_BITS_16_31 = MURMUR_FACTOR_LOW >>> 16;
 
 /** Returns an element's register and value, packed as `register * 64 + value`. */
-export function patternOf(element: ByteString): number {
+export function hashToRegisterAndValue(element: ByteString): number {
   const { length } = element;
-  let low = (SEED ^ lowProduct(length)) | 0;
+  let low = (MURMUR_SEED ^ lowProduct(length)) | 0;
   let high = highProduct(length, 0);
   for (let at = 0; at < length; at += 8) {
     const isWhole = at + 8 <= length;
@@ -43,14 +43,14 @@ export function patternOf(element: ByteString): number {
   high = highProduct(low, high);
   low = lowProduct(low);
   low ^= high >>> 15;
-  return (low & (REGISTERS - 1)) * 64 + runOf(low, high);
+  return (low & (REGISTER_COUNT - 1)) * 64 + registerValueOfHash(low, high);
 }
 
 /** Returns one plus the number of consecutive zero bits in the hash, counting upward from bit 14. */
-function runOf(low: number, high: number): number {
+function registerValueOfHash(low: number, high: number): number {
   const rest = low >>> 14;
   if (rest !== 0) return trailingZeros(rest) + 1;
-  return high === 0 ? MAX_RUN : trailingZeros(high) + 19;
+  return high === 0 ? MAX_REGISTER_VALUE : trailingZeros(high) + 19;
 }
 
 function trailingZeros(word: number): number {
@@ -59,19 +59,19 @@ function trailingZeros(word: number): number {
 
 /** Returns the low 32 bits of a 64-bit number multiplied by the Murmur constant. */
 function lowProduct(low: number): number {
-  return Math.imul(low, FACTOR_LOW);
+  return Math.imul(low, MURMUR_FACTOR_LOW);
 }
 
 /** Returns the high 32 bits of a 64-bit number multiplied by the Murmur constant. */
 function highProduct(low: number, high: number): number {
   const low0 = low & 0xffff;
   const low1 = low >>> 16;
-  const first = low0 * FACTOR_LOW_0;
-  const cross = low0 * FACTOR_LOW_1;
-  const otherCross = low1 * FACTOR_LOW_0;
+  const first = low0 * MURMUR_FACTOR_BITS_0_15;
+  const cross = low0 * MURMUR_FACTOR_BITS_16_31;
+  const otherCross = low1 * MURMUR_FACTOR_BITS_0_15;
   const middle = (first >>> 16) + (cross & 0xffff) + (otherCross & 0xffff);
-  const carried = low1 * FACTOR_LOW_1 + (cross >>> 16) + (otherCross >>> 16) + (middle >>> 16);
-  return (carried + Math.imul(high, FACTOR_LOW) + Math.imul(low, FACTOR_HIGH)) | 0;
+  const carried = low1 * MURMUR_FACTOR_BITS_16_31 + (cross >>> 16) + (otherCross >>> 16) + (middle >>> 16);
+  return (carried + Math.imul(high, MURMUR_FACTOR_LOW) + Math.imul(low, MURMUR_FACTOR_HIGH)) | 0;
 }
 
 function wordAt(text: ByteString, at: number): number {

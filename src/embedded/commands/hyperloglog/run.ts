@@ -7,26 +7,26 @@
  * Lengths (x) and values (v) are stored minus one.
  */
 
-export const MAX_VALUE = 32;
-export const MAX_VALUE_LENGTH = 4;
+export const MAX_SPARSE_VALUE = 32;
+export const MAX_VALUE_RUN_LENGTH = 4;
 const MAX_SHORT_ZEROS = 64;
 
 /** Returns the size in bytes of the sparse-encoding opcode at an offset. */
-export function sizeAt(bytes: Uint8Array, at: number): number {
-  return isLongZeros(bytes[at] as number) ? 2 : 1;
+export function opcodeBytesAt(bytes: Uint8Array, at: number): number {
+  return isXzeroOpcode(bytes[at] as number) ? 2 : 1;
 }
 
 /** Returns the number of registers in the run at a position. */
-export function lengthAt(bytes: Uint8Array, at: number): number {
+export function runLengthAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
-  if (isValue(first)) return (first & 3) + 1;
-  return isLongZeros(first) ? (((first & 0x3f) << 8) | (bytes[at + 1] ?? 0)) + 1 : (first & 0x3f) + 1;
+  if (isValOpcode(first)) return (first & 3) + 1;
+  return isXzeroOpcode(first) ? (((first & 0x3f) << 8) | (bytes[at + 1] ?? 0)) + 1 : (first & 0x3f) + 1;
 }
 
 /** Returns the value of the registers in the run at a position. */
-export function valueAt(bytes: Uint8Array, at: number): number {
+export function runValueAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
-  return isValue(first) ? ((first >> 2) & 0x1f) + 1 : 0;
+  return isValOpcode(first) ? ((first >> 2) & 0x1f) + 1 : 0;
 }
 
 /** Returns the encoded size in bytes of a run of `length` registers, or 0 for an empty run. */
@@ -47,10 +47,10 @@ export function writeRun(bytes: Uint8Array, at: number, value: number, length: n
   return at + 1;
 }
 
-function isValue(first: number): boolean {
+function isValOpcode(first: number): boolean {
   return first >= 0x80;
 }
 
-function isLongZeros(first: number): boolean {
+function isXzeroOpcode(first: number): boolean {
   return first >= 0x40 && first < 0x80;
 }

@@ -10,9 +10,17 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { type StringValue, stringLength, textOf, viewOf } from '../../keyspace/value/string.ts';
 import { MAX_JS_STRING_LENGTH, StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import { estimate } from './estimate.ts';
-import { REGISTERS } from './pattern.ts';
+import { REGISTER_COUNT } from './pattern.ts';
 import { mergeDense, writeDense } from './register.ts';
-import { lengthAt, MAX_VALUE, MAX_VALUE_LENGTH, sizeAt, sizeOfRun, valueAt, writeRun } from './run.ts';
+import {
+  MAX_SPARSE_VALUE,
+  MAX_VALUE_RUN_LENGTH,
+  opcodeBytesAt,
+  runLengthAt,
+  runValueAt,
+  sizeOfRun,
+  writeRun,
+} from './run.ts';
 
 /** The bytes `HYLL`. */
 const MAGIC = 0x48594c4c;
@@ -22,13 +30,13 @@ const CARDINALITY_OFFSET = 8;
 const STALE_FLAG_OFFSET = 15;
 const DENSE = 0;
 const SPARSE = 1;
-export const DENSE_BYTES = HEADER_BYTES + (REGISTERS * 6) / 8;
+export const DENSE_BYTES = HEADER_BYTES + (REGISTER_COUNT * 6) / 8;
 /**
  * The most that the sparse encoding can grow when one register is set, which can split a run of zeros into three runs.
  */
-const GROWTH_BYTES = 3;
+const MAX_GROWTH_BYTES = 3;
 /** The number of runs around a change that are checked for merging with a neighbour. */
-const MERGED_RUNS = 5;
+const MAX_RUNS_TO_MERGE = 5;
 
 const NOT_SKETCH = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 export const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
@@ -60,12 +68,12 @@ export class Sketch {
   /** Whether `#bytes` still belongs to a stored value, and must be copied before the first change. */
   #isBorrowed: boolean;
   /**
-   * Where `#find` can resume its search instead of starting from the beginning: the byte offset of an earlier run, and
+   * Where `#findRun` can resume its search instead of starting from the beginning: the byte offset of an earlier run, and
    * that run's first register. The run is far enough back that the last change can't have moved it.
    */
   #resumeOffset = HEADER_BYTES;
   #resumeRegister = 0;
-  /** The lowest register for which `#find` may resume from `#resumeOffset`. */
+  /** The lowest register for which `#findRun` may resume from `#resumeOffset`. */
   #minResumableRegister = 0;
 
   private constructor(content: Buffer, length: number, isBorrowed = false) {
@@ -78,11 +86,11 @@ export class Sketch {
     scratch.writeUInt32BE(MAGIC);
     scratch.fill(0, ENCODING_OFFSET, HEADER_BYTES);
     scratch[ENCODING_OFFSET] = SPARSE;
-    return new Sketch(scratch, writeRun(scratch, HEADER_BYTES, 0, REGISTERS));
+    return new Sketch(scratch, writeRun(scratch, HEADER_BYTES, 0, REGISTER_COUNT));
   }
 
   /**
-   * Opens the sketch in a value, without modifying the value. Small sketches share a scratch buffer, so call `take`
+   * Opens the sketch in a value, without modifying the value. Small sketches share a scratch buffer, so call `intoBuffer`
    * before opening another.
    * @throws ErrorReply if the value isn't a HyperLogLog
    */
@@ -98,18 +106,18 @@ export class Sketch {
   }
 
   /** Returns the sketch's bytes as a value to store. The sketch must not be used afterwards. */
-  take(): StringBuffer {
+  intoBuffer(): StringBuffer {
     this.#copyOnWrite();
-    return StringBuffer.over(this.#bytes, this.#length);
+    return StringBuffer.fromBuffer(this.#bytes, this.#length);
   }
 
   /**
    * Raises a register to `value`. Returns false if it was already at least that high.
    * @throws ErrorReply if the sketch is corrupt
    */
-  raise(register: number, value: number, maxSparseBytes: number): boolean {
+  raiseRegister(register: number, value: number, maxSparseBytes: number): boolean {
     if (this.isSparse) {
-      const did = value > MAX_VALUE ? 'full' : this.#raiseSparse(register, value, maxSparseBytes);
+      const did = value > MAX_SPARSE_VALUE ? 'full' : this.#raiseSparse(register, value, maxSparseBytes);
       if (did !== 'full') return did;
       this.toDense();
     }
@@ -118,10 +126,10 @@ export class Sketch {
   }
 
   /** Sets all registers. None may be lower than its current value. @throws ErrorReply if the sketch is corrupt */
-  raiseAll(registers: Uint8Array, maxSparseBytes: number): void {
-    for (let register = 0; register < REGISTERS && this.isSparse; register++) {
+  raiseRegisters(registers: Uint8Array, maxSparseBytes: number): void {
+    for (let register = 0; register < REGISTER_COUNT && this.isSparse; register++) {
       const value = registers[register] as number;
-      if (value > 0) this.raise(register, value, maxSparseBytes);
+      if (value > 0) this.raiseRegister(register, value, maxSparseBytes);
     }
     if (this.isSparse) return;
     this.#copyOnWrite();
@@ -141,36 +149,36 @@ export class Sketch {
   }
 
   /** Marks the stored cardinality as out of date. */
-  forgetCardinality(): void {
+  invalidateCardinality(): void {
     this.#copyOnWrite();
-    forgetCardinality(this.#bytes);
+    invalidateCardinality(this.#bytes);
   }
 
   /** Copies the buffer before the first write if it is shared, leaving room to grow. */
   #copyOnWrite(): void {
     if (!this.#isBorrowed) return;
-    const own = Buffer.allocUnsafeSlow(this.#length + (this.isSparse ? GROWTH_BYTES : 0));
+    const own = Buffer.allocUnsafeSlow(this.#length + (this.isSparse ? MAX_GROWTH_BYTES : 0));
     this.#bytes.copy(own, 0, 0, this.#length);
     this.#bytes = own;
     this.#isBorrowed = false;
   }
 
   #raiseSparse(register: number, value: number, maxBytes: number): boolean | 'full' {
-    const { at, first, previousAt } = this.#find(register);
+    const { at, first, previousAt } = this.#findRun(register);
     const content = this.#bytes;
-    const held = valueAt(content, at);
+    const held = runValueAt(content, at);
     if (held >= value) return false;
-    const oldSize = sizeAt(content, at);
+    const oldSize = opcodeBytesAt(content, at);
     const before = register - first;
-    const after = lengthAt(content, at) - before - 1;
+    const after = runLengthAt(content, at) - before - 1;
     const size = sizeOfRun(held, before) + 1 + sizeOfRun(held, after);
     if (size > oldSize && this.#length + size - oldSize > maxBytes) return 'full';
     this.#copyOnWrite();
-    this.#resize(at, oldSize, size);
+    this.#resizeRun(at, oldSize, size);
     let end = before > 0 ? writeRun(this.#bytes, at, held, before) : at;
     end = writeRun(this.#bytes, end, value, 1);
     if (after > 0) writeRun(this.#bytes, end, held, after);
-    this.#mergeFrom(previousAt);
+    this.#mergeRunsFrom(previousAt);
     return true;
   }
 
@@ -179,7 +187,7 @@ export class Sketch {
    * previous run.
    * @throws ErrorReply if the sketch is corrupt
    */
-  #find(register: number): { readonly at: number; readonly first: number; readonly previousAt: number } {
+  #findRun(register: number): { readonly at: number; readonly first: number; readonly previousAt: number } {
     const content = this.#bytes;
     const isLater = register >= this.#minResumableRegister;
     let at = isLater ? this.#resumeOffset : HEADER_BYTES;
@@ -187,14 +195,14 @@ export class Sketch {
     let [previousAt, previousFirst, passedAt, passedFirst] = [at, first, at, first];
     for (;;) {
       if (at >= this.#length) throw CORRUPTED;
-      const end = first + lengthAt(content, at);
+      const end = first + runLengthAt(content, at);
       if (register < end) break;
       passedAt = previousAt;
       passedFirst = previousFirst;
       previousAt = at;
       previousFirst = first;
       first = end;
-      at += sizeAt(content, at);
+      at += opcodeBytesAt(content, at);
     }
     // Setting this register may merge the previous run with its neighbour, so the next search must resume from the run
     // before the previous one.
@@ -206,7 +214,7 @@ export class Sketch {
   }
 
   /** Resizes the run at a position from `oldSize` to `size` bytes, shifting the later runs. */
-  #resize(at: number, oldSize: number, size: number): void {
+  #resizeRun(at: number, oldSize: number, size: number): void {
     const length = this.#length + size - oldSize;
     if (length > this.#bytes.length) {
       const grown = Buffer.allocUnsafeSlow(this.#bytes.length * 2);
@@ -220,15 +228,15 @@ export class Sketch {
   /**
    * Merges adjacent runs with the same value, exactly as far as Redis does, so that the resulting bytes are identical.
    */
-  #mergeFrom(start: number): void {
+  #mergeRunsFrom(start: number): void {
     const content = this.#bytes;
     let at = start;
-    for (let left = MERGED_RUNS; left > 0 && at < this.#length; left--) {
-      const value = valueAt(content, at);
-      const next = at + sizeAt(content, at);
-      const together = lengthAt(content, at) + (next < this.#length ? lengthAt(content, next) : 0);
-      const fits = value > 0 && next < this.#length && valueAt(content, next) === value;
-      if (fits && together <= MAX_VALUE_LENGTH) {
+    for (let left = MAX_RUNS_TO_MERGE; left > 0 && at < this.#length; left--) {
+      const value = runValueAt(content, at);
+      const next = at + opcodeBytesAt(content, at);
+      const together = runLengthAt(content, at) + (next < this.#length ? runLengthAt(content, next) : 0);
+      const fits = value > 0 && next < this.#length && runValueAt(content, next) === value;
+      if (fits && together <= MAX_VALUE_RUN_LENGTH) {
         writeRun(content, at, value, together);
         content.copyWithin(next, next + 1, this.#length);
         this.#length--;
@@ -253,7 +261,7 @@ export function raiseDense(content: Buffer, register: number, value: number): bo
 
 /** Unpacks a sketch's registers, one per byte. @throws ErrorReply if the sketch is corrupt */
 export function registersOf(content: Buffer): Uint8Array {
-  const registers = new Uint8Array(REGISTERS);
+  const registers = new Uint8Array(REGISTER_COUNT);
   mergeSketch(registers, content);
   return registers;
 }
@@ -265,15 +273,15 @@ export function mergeSketch(registers: Uint8Array, content: Buffer): void {
     return;
   }
   let register = 0;
-  for (let at = HEADER_BYTES; at < content.length; at += sizeAt(content, at)) {
-    const end = register + lengthAt(content, at);
-    if (end > REGISTERS) throw CORRUPTED;
-    const value = valueAt(content, at);
+  for (let at = HEADER_BYTES; at < content.length; at += opcodeBytesAt(content, at)) {
+    const end = register + runLengthAt(content, at);
+    if (end > REGISTER_COUNT) throw CORRUPTED;
+    const value = runValueAt(content, at);
     if (value === 0) register = end;
     for (; register < end; register++)
       if (value > (registers[register] as number)) registers[register] = value;
   }
-  if (register !== REGISTERS) throw CORRUPTED;
+  if (register !== REGISTER_COUNT) throw CORRUPTED;
 }
 
 export function isDense(content: Buffer): boolean {
@@ -295,7 +303,7 @@ export function writeCardinality(content: Buffer, cardinality: number): void {
   content.writeBigUInt64LE(BigInt(cardinality), CARDINALITY_OFFSET);
 }
 
-export function forgetCardinality(content: Buffer): void {
+export function invalidateCardinality(content: Buffer): void {
   content[STALE_FLAG_OFFSET] = (content[STALE_FLAG_OFFSET] as number) | 0x80;
 }
 
@@ -304,11 +312,11 @@ export function forgetCardinality(content: Buffer): void {
  */
 export function describeRuns(content: Buffer): ByteString {
   const words: string[] = [];
-  for (let at = HEADER_BYTES; at < content.length; at += sizeAt(content, at)) {
-    const length = lengthAt(content, at);
-    const value = valueAt(content, at);
+  for (let at = HEADER_BYTES; at < content.length; at += opcodeBytesAt(content, at)) {
+    const length = runLengthAt(content, at);
+    const value = runValueAt(content, at);
     if (value > 0) words.push(`v:${value},${length}`);
-    else words.push(`${sizeAt(content, at) === 2 ? 'Z' : 'z'}:${length}`);
+    else words.push(`${opcodeBytesAt(content, at) === 2 ? 'Z' : 'z'}:${length}`);
   }
   return bytes(words.join(' '));
 }

@@ -6,7 +6,7 @@ import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { deletionCommand } from '../../core/command/effect.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import type { Restored, Serializer } from '../../core/port/serializer.ts';
+import type { RestoredValue, Serializer } from '../../core/port/serializer.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { setIdleAndFrequency } from '../../keyspace/usage/idle-and-frequency.ts';
@@ -18,11 +18,11 @@ const BAD_IDLETIME = new ErrorReply('ERR Invalid IDLETIME value, must be >= 0');
 const BAD_FREQ = new ErrorReply('ERR Invalid FREQ value, must be >= 0 and <= 255');
 const MAX_FREQ = 255;
 
-const row = { group: 'generic', since: '2.6.0' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'generic', since: '2.6.0' } as const satisfies Partial<CommandSpec>;
 
 export const dump = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'dump',
     summary: 'Serialises the value of a key for RESTORE.',
     complexity: 'O(n) where n is the size of the value',
@@ -40,7 +40,7 @@ export const dump = command(
   },
 );
 
-const restoreRow = {
+const restoreSpec = {
   complexity: 'O(n) where n is the size of the value; O(n*log(n)) for a sorted set',
   arity: -4,
   acl: 'keyspace write slow dangerous',
@@ -51,8 +51,8 @@ const restoreRow = {
 
 export const restore = command(
   {
-    ...row,
-    ...restoreRow,
+    ...baseSpec,
+    ...restoreSpec,
     name: 'restore',
     summary: 'Creates a key from a DUMP payload.',
     flags: 'write denyoom',
@@ -64,7 +64,7 @@ export const restore = command(
 /** The form of RESTORE that nodes of a cluster send to each other. */
 export const restoreAsking = command(
   {
-    ...restoreRow,
+    ...restoreSpec,
     name: 'restore-asking',
     summary: 'Restores a key that another cluster node is migrating to this one.',
     since: '3.0.0',
@@ -84,7 +84,7 @@ function restoreKey(ctx: Context, argv: Argv<-4>): Reply {
   const { value, expiredFields = [] } = readPayload(ctx, arg(argv, 3));
   const old = ctx.db.peek(key);
   const isDeleted = options.replaces && ctx.db.delete(key);
-  const atMs = ttl === 0 || options.isAbsolute ? ttl : ttl + ctx.nowMs();
+  const atMs = ttl === 0 || options.isAbsoluteTtl ? ttl : ttl + ctx.nowMs();
   if (atMs !== 0 && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
     if (isDeleted) {
       ctx.effect(
@@ -100,7 +100,7 @@ function restoreKey(ctx: Context, argv: Argv<-4>): Reply {
   ctx.server.fieldExpiry.watch(ctx.db, key, value);
   if (atMs !== 0) ctx.db.setExpiry(key, atMs);
   setIdleAndFrequency(ctx.keyspace, { db: ctx.db, key }, options);
-  if (atMs !== 0 && !options.isAbsolute)
+  if (atMs !== 0 && !options.isAbsoluteTtl)
     ctx.effect(...argv.slice(0, 2), bytes(String(atMs)), ...argv.slice(3), 'ABSTTL');
   else if (expiredFields.length > 0) ctx.effect(...argv);
   // Replicas and the AOF keep expired fields until they are told to delete them.
@@ -112,7 +112,7 @@ function restoreKey(ctx: Context, argv: Argv<-4>): Reply {
 
 interface RestoreOptions {
   replaces: boolean;
-  isAbsolute: boolean;
+  isAbsoluteTtl: boolean;
   idleSeconds: number | undefined;
   frequency: number | undefined;
 }
@@ -121,7 +121,7 @@ interface RestoreOptions {
 function readOptions(argv: Argv): RestoreOptions {
   const options: RestoreOptions = {
     replaces: false,
-    isAbsolute: false,
+    isAbsoluteTtl: false,
     idleSeconds: undefined,
     frequency: undefined,
   };
@@ -129,7 +129,7 @@ function readOptions(argv: Argv): RestoreOptions {
     const argument = arg(argv, i);
     const hasNext = i + 1 < argv.length;
     if (isKeyword(argument, 'REPLACE')) options.replaces = true;
-    else if (isKeyword(argument, 'ABSTTL')) options.isAbsolute = true;
+    else if (isKeyword(argument, 'ABSTTL')) options.isAbsoluteTtl = true;
     else if (isKeyword(argument, 'IDLETIME') && hasNext && options.frequency === undefined)
       options.idleSeconds = parseBoundedInteger(arg(argv, ++i), Number.POSITIVE_INFINITY, BAD_IDLETIME);
     else if (isKeyword(argument, 'FREQ') && hasNext && options.idleSeconds === undefined)
@@ -147,7 +147,7 @@ function parseBoundedInteger(text: ByteString, max: number, problem: ErrorReply)
 }
 
 /** @throws ErrorReply if the payload is invalid */
-function readPayload(ctx: Context, payload: ByteString): Restored {
+function readPayload(ctx: Context, payload: ByteString): RestoredValue {
   const read = serializerOf(ctx).restore(payload);
   if (read === 'sealed badly') throw BAD_DUMP_PAYLOAD;
   if (read === 'damaged') throw BAD_DATA;

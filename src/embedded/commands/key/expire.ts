@@ -16,7 +16,7 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
 
-const row = {
+const baseSpec = {
   group: 'generic',
   complexity: 'O(1)',
   flags: 'write fast',
@@ -28,45 +28,51 @@ export const expire = expireCommand(EX, {
   name: 'expire',
   summary: 'Sets the time to live of a key, in seconds.',
   since: '1.0.0',
-  time: 'seconds',
+  timeSyntax: 'seconds',
 });
 
 export const pexpire = expireCommand(PX, {
   name: 'pexpire',
   summary: 'Sets the time to live of a key, in milliseconds.',
   since: '2.6.0',
-  time: 'milliseconds',
+  timeSyntax: 'milliseconds',
 });
 
 export const expireat = expireCommand(EXAT, {
   name: 'expireat',
   summary: 'Sets the expiry time of a key, in Unix seconds.',
   since: '1.2.0',
-  time: 'unix-time-seconds',
+  timeSyntax: 'unix-time-seconds',
 });
 
 export const pexpireat = expireCommand(PXAT, {
   name: 'pexpireat',
   summary: 'Sets the expiry time of a key, in Unix milliseconds.',
   since: '2.6.0',
-  time: 'unix-time-milliseconds',
+  timeSyntax: 'unix-time-milliseconds',
 });
 
-interface ExpireRow {
+interface ExpireCommandSpec {
   readonly name: string;
   readonly summary: string;
   readonly since: string;
-  readonly time: string;
+  readonly timeSyntax: string;
 }
 
-function expireCommand(form: TimeForm, { time, ...own }: ExpireRow): Command {
+function expireCommand(form: TimeForm, { timeSyntax, ...own }: ExpireCommandSpec): Command {
   return command(
-    { ...row, ...own, arity: -3, syntax: `key ${time} [condition(NX|XX|GT|LT) +7.0.0]`, reply: 'integer' },
-    (ctx, argv) => expireAs(ctx, argv, form, own.name),
+    {
+      ...baseSpec,
+      ...own,
+      arity: -3,
+      syntax: `key ${timeSyntax} [condition(NX|XX|GT|LT) +7.0.0]`,
+      reply: 'integer',
+    },
+    (ctx, argv) => runExpire(ctx, argv, form, own.name),
   );
 }
 
-function expireAs(ctx: Context, argv: Argv<-3>, form: TimeForm, commandName: string): Reply {
+function runExpire(ctx: Context, argv: Argv<-3>, form: TimeForm, commandName: string): Reply {
   const key = argv[1];
   const conditions = argv.length > 3 ? readConditions(argv) : 0;
   const nowMs = ctx.nowMs();
@@ -85,7 +91,7 @@ function expireAs(ctx: Context, argv: Argv<-3>, form: TimeForm, commandName: str
 
 export const persist = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'persist',
     summary: 'Removes the expiry from a key.',
     since: '2.2.0',

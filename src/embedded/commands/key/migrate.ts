@@ -21,7 +21,7 @@ const CANNOT_WAIT = new ErrorReply(
 );
 
 const DEFAULT_TIMEOUT_MS = 1000;
-const FIRST_OPTION = 6;
+const FIRST_OPTION_INDEX = 6;
 
 interface MigrateOptions {
   readonly server: RemoteServer;
@@ -57,7 +57,7 @@ export const migrate = command(
     if (keys.length === 0) return NO_KEY;
     const { callRemote } = ctx.server;
     if (callRemote === undefined || ctx.inScript || !ctx.session.mayBlock) throw CANNOT_WAIT;
-    return send(ctx, callRemote, { ...options, keys });
+    return sendKeys(ctx, callRemote, { ...options, keys });
   },
 );
 
@@ -67,7 +67,7 @@ function readOptions(argv: Argv<-6>): MigrateOptions {
   let replaces = false;
   let auth: readonly ByteString[] | undefined;
   let keys: readonly ByteString[] = [argv[3]];
-  for (let i = FIRST_OPTION; i < argv.length; i++) {
+  for (let i = FIRST_OPTION_INDEX; i < argv.length; i++) {
     const argument = arg(argv, i);
     if (isKeyword(argument, 'COPY')) isCopy = true;
     else if (isKeyword(argument, 'REPLACE')) replaces = true;
@@ -90,7 +90,7 @@ function readOptions(argv: Argv<-6>): MigrateOptions {
 }
 
 /** Sends the keys. The command finishes when the target replies, and other clients wait until then. */
-function send(ctx: Context, callRemote: RemoteCall, options: MigrateOptions): Outcome {
+function sendKeys(ctx: Context, callRemote: RemoteCall, options: MigrateOptions): Outcome {
   const introduction = [
     ...(options.auth === undefined ? [] : [[bytes('AUTH'), ...options.auth]]),
     [bytes('SELECT'), bytes(String(options.db))],

@@ -5,7 +5,7 @@ import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { Argv, Command, CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import { decodeIdleAndFrequency } from '../../keyspace/usage/idle-and-frequency.ts';
 import { encodingOf } from '../../keyspace/value/encoding.ts';
@@ -24,13 +24,17 @@ const NO_LRU = new ErrorReply(
  * Redis shares one object between all keys that hold the same integer, if it is below this limit. OBJECT REFCOUNT
  * returns SHARED_REFCOUNT for those keys.
  */
-const SHARED_INTEGERS = 10_000;
+const SHARED_INTEGER_COUNT = 10_000;
 const SHARED_REFCOUNT = 2 ** 31 - 1;
 
-const row = { group: 'generic', since: '2.2.3', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
+const baseSpec = {
+  group: 'generic',
+  since: '2.2.3',
+  complexity: 'O(1)',
+} as const satisfies Partial<CommandSpec>;
 
 const encoding = objectCommand('encoding', 'Returns the internal encoding of a value.', (ctx, argv, value) =>
-  bytes(encodingOf(value, ctx.server, { key: argv[2], expires: ctx.db.expiryOf(argv[2]) !== undefined })),
+  bytes(encodingOf(value, ctx.server, { key: argv[2], hasTtl: ctx.db.expiryOf(argv[2]) !== undefined })),
 );
 
 const idletime = objectCommand(
@@ -64,10 +68,10 @@ type InspectValue = (ctx: Context, argv: Argv<3>, value: Value) => Reply;
 /** Creates a subcommand that inspects the value at a key, and returns null if the key doesn't exist. */
 function objectCommand(name: string, summary: string, inspect: InspectValue): Command {
   const spec = {
-    ...row,
+    ...baseSpec,
     name,
     summary,
-    since: name === 'freq' ? '4.0.0' : row.since,
+    since: name === 'freq' ? '4.0.0' : baseSpec.since,
     arity: 3,
     flags: 'readonly',
     acl: 'keyspace read slow',
@@ -93,7 +97,7 @@ function lookUp(ctx: Context, argv: Argv<-3>): Value | undefined {
 function isSharedInteger(value: Value): boolean {
   if (!isString(value) || typeof value === 'object') return false;
   const integer = integerOf(value);
-  return integer !== undefined && integer >= 0 && integer < SHARED_INTEGERS;
+  return integer !== undefined && integer >= 0 && integer < SHARED_INTEGER_COUNT;
 }
 
 const help = helpCommand('OBJECT', { group: 'generic', acl: 'keyspace slow', since: '6.2.0' }, [
@@ -107,8 +111,8 @@ const help = helpCommand('OBJECT', { group: 'generic', acl: 'keyspace slow', sin
   '    Return the reference count of the value.',
 ]);
 
-export const object = container({
-  ...row,
+export const object = containerCommand({
+  ...baseSpec,
   name: 'object',
   summary: 'Returns details about the value of a key.',
   complexity: 'Depends on the subcommand',

@@ -8,7 +8,7 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { type TypeName, typeOf } from '../../keyspace/value/value.ts';
 
-const row = {
+const baseSpec = {
   group: 'generic',
   since: '1.0.0',
   arity: -2,
@@ -18,7 +18,7 @@ const row = {
 
 export const del = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'del',
     summary: 'Deletes keys and returns how many existed.',
     complexity: 'O(N) where N is the number of keys',
@@ -27,12 +27,12 @@ export const del = command(
     keys: [keyRange(1, -1, 1, 'RM DELETE')],
     reply: 'integer',
   },
-  remove,
+  deleteKeys,
 );
 
 export const unlink = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'unlink',
     summary: 'Deletes keys like DEL, and frees their memory later.',
     since: '4.0.0',
@@ -42,11 +42,11 @@ export const unlink = command(
     keys: [keyRange(1, -1, 1, 'RM DELETE')],
     reply: 'integer',
   },
-  remove,
+  deleteKeys,
 );
 
 /** DEL and UNLINK do the same here: the garbage collector frees the memory. */
-function remove(ctx: Context, argv: Argv): Reply {
+function deleteKeys(ctx: Context, argv: Argv): Reply {
   let removed = 0;
   const ahead = prefetchKeys(ctx.db, argv);
   for (let i = 1; i < argv.length; i++) {
@@ -62,7 +62,7 @@ function remove(ctx: Context, argv: Argv): Reply {
 
 export const exists = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'exists',
     summary: 'Returns how many of the keys exist. A key that is given twice counts twice.',
     complexity: 'O(N) where N is the number of keys',
@@ -81,7 +81,7 @@ export const exists = command(
 
 export const touch = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'touch',
     summary: 'Resets the idle time of keys and returns how many exist.',
     since: '3.2.1',

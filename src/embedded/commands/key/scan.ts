@@ -1,19 +1,19 @@
 /** Commands that iterate over the keyspace: KEYS, SCAN and RANDOMKEY. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import { cursorArg, scanOptions, scanReply } from '../../core/command/scan.ts';
+import { cursorArg, parseScanOptions, scanReply } from '../../core/command/scan.ts';
 import { command } from '../../core/run/handler.ts';
 import { typeOf } from '../../keyspace/value/value.ts';
 
-const row = { group: 'generic', flags: 'readonly' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'generic', flags: 'readonly' } as const satisfies Partial<CommandSpec>;
 
 export const keys = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'keys',
     summary: 'Returns all keys whose names match a pattern.',
     since: '1.0.0',
@@ -28,7 +28,7 @@ export const keys = command(
     const matches = compileGlob(argv[1]);
     return ctx.db.keys((key) => {
       if (!matches(key)) return false;
-      workMeter.need(BYTES.pushed);
+      allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed);
       return true;
     });
   },
@@ -39,7 +39,7 @@ const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'ha
 
 export const scan = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'scan',
     summary: 'Iterates over the keys of the database, a few at a time.',
     since: '2.8.0',
@@ -51,14 +51,14 @@ export const scan = command(
   },
   (ctx, argv) => {
     const cursor = cursorArg(argv[1], ctx.compat);
-    const { count, accepts, type } = scanOptions(ctx.compat, argv, 'keys');
+    const { count, matchesPattern, type } = parseScanOptions(ctx.compat, argv, 'keys');
     const wanted = type?.toLowerCase();
     if (wanted !== undefined && ctx.compat.rejectsUnknownTypes && !TYPES.has(wanted))
       throw new ErrorReply(`ERR unknown type name '${type}'`);
     const found: ByteString[] = [];
     const next = ctx.db.scan(cursor, count, (key, value) => {
-      if (accepts !== undefined && !accepts(key)) return;
-      workMeter.need(BYTES.pushed);
+      if (matchesPattern !== undefined && !matchesPattern(key)) return;
+      allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed);
       if (wanted === undefined || typeOf(value).toLowerCase() === wanted) found.push(key);
     });
     return scanReply(next, found);
@@ -67,7 +67,7 @@ export const scan = command(
 
 export const randomkey = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'randomkey',
     summary: 'Returns a random key from the database.',
     since: '1.0.0',

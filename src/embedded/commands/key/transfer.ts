@@ -13,11 +13,11 @@ import { cloneValue, elementCount, typeOf, type Value } from '../../keyspace/val
 const COPY_UNSUPPORTED = new ErrorReply('ERR not supported for this module key');
 const SAME_OBJECT = new ErrorReply('ERR source and destination objects are the same');
 
-const row = { group: 'generic', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'generic', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
 
 export const rename = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'rename',
     summary: 'Renames a key, replacing any key that has the new name.',
     since: '1.0.0',
@@ -39,7 +39,7 @@ export const rename = command(
 
 export const renamenx = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'renamenx',
     summary: 'Renames a key, unless the new name already exists.',
     since: '1.0.0',
@@ -84,7 +84,7 @@ function storeWithExpiry(db: Database, key: ByteString, value: Value, atMs: numb
 
 export const move = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'move',
     summary: 'Moves a key to another database, unless it already exists there.',
     since: '1.0.0',
@@ -121,7 +121,7 @@ function databaseArg(ctx: Context, text: ByteString): Database {
 
 export const copy = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'copy',
     summary: 'Copies the value of a key, with its expiry, to another key or database.',
     since: '6.2.0',

@@ -11,7 +11,7 @@ const NO_KEY = -2;
 /** The reply for a key without a TTL. */
 const NO_EXPIRY = -1;
 
-const row = {
+const baseSpec = {
   group: 'generic',
   complexity: 'O(1)',
   arity: 2,
@@ -21,12 +21,12 @@ const row = {
   syntax: 'key',
 } as const satisfies Partial<CommandSpec>;
 
-const remainingTips = { tips: ['nondeterministic_output'] };
+const remainingTtlTips = { tips: ['nondeterministic_output'] };
 
 export const ttl = command(
   {
-    ...row,
-    ...remainingTips,
+    ...baseSpec,
+    ...remainingTtlTips,
     name: 'ttl',
     summary: 'Returns the remaining TTL of a key, in seconds.',
     since: '1.0.0',
@@ -38,8 +38,8 @@ export const ttl = command(
 
 export const pttl = command(
   {
-    ...row,
-    ...remainingTips,
+    ...baseSpec,
+    ...remainingTtlTips,
     name: 'pttl',
     summary: 'Returns the remaining TTL of a key, in milliseconds.',
     since: '2.6.0',
@@ -51,7 +51,7 @@ export const pttl = command(
 
 export const expiretime = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'expiretime',
     summary: 'Returns the expiry time of a key, in Unix seconds.',
     since: '7.0.0',
@@ -62,7 +62,7 @@ export const expiretime = command(
 
 export const pexpiretime = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'pexpiretime',
     summary: 'Returns the expiry time of a key, in Unix milliseconds.',
     since: '7.0.0',
@@ -71,9 +71,9 @@ export const pexpiretime = command(
   (ctx, argv) => ttlReply(ctx, argv, millisecondsReply, 0),
 );
 
-type TimeReply = (atMs: number, fromMs: number) => Reply;
+type TimeReplyFormatter = (atMs: number, fromMs: number) => Reply;
 
-function ttlReply(ctx: Context, argv: Argv<-2>, inUnit: TimeReply, fromMs: number): Reply {
+function ttlReply(ctx: Context, argv: Argv<-2>, inUnit: TimeReplyFormatter, fromMs: number): Reply {
   const atMs = ctx.db.readExpiry(argv[1]);
   if (atMs === undefined) return NO_KEY;
   return atMs === null ? NO_EXPIRY : inUnit(atMs, fromMs);

@@ -12,16 +12,16 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { ListValue, type Side } from '../../keyspace/value/list.ts';
 import { type MoveSpec, moveElement, parseMove } from './move.ts';
-import { elementsRemoved, multiPopArgs, popFirst, popWithKey, writeList } from './pop.ts';
+import { afterElementsPopped, lookUpListForWrite, multiPopArgs, popFirst, popWithKey } from './pop.ts';
 
-const row = {
+const baseSpec = {
   group: 'list',
   flags: 'write noscript blocking',
   acl: 'write list slow blocking',
 } as const satisfies Partial<CommandSpec>;
 
-const popRow = {
-  ...row,
+const popSpec = {
+  ...baseSpec,
   since: '2.0.0',
   complexity: 'O(N) where N is the number of keys.',
   arity: -3,
@@ -32,7 +32,7 @@ const popRow = {
 
 export const blpop = command(
   {
-    ...popRow,
+    ...popSpec,
     name: 'blpop',
     summary: 'Pops from the head of the first non-empty list, blocking if all are empty.',
     history: ['6.0.0 The timeout can be fractional.'],
@@ -42,7 +42,7 @@ export const blpop = command(
 
 export const brpop = command(
   {
-    ...popRow,
+    ...popSpec,
     name: 'brpop',
     summary: 'Pops from the tail of the first non-empty list, blocking if all are empty.',
     history: ['6.0.0 The timeout can be fractional.'],
@@ -54,25 +54,25 @@ function popOrWait(ctx: Context, argv: Argv, side: Side): Outcome {
   const timeoutMs = timeoutArg(arg(argv, argv.length - 1), ctx);
   const keys = argv.slice(1, -1);
   for (const key of keys) {
-    const list = writeList(ctx, key);
+    const list = lookUpListForWrite(ctx, key);
     if (list !== undefined) return popOne(ctx, key, list, side);
   }
   return new Block(keys, timeoutMs, NULL_ARRAY, (key) => {
-    const list = readyList(ctx, key);
+    const list = listForBlockedClient(ctx, key);
     return list && popOne(ctx, key, list, side);
   });
 }
 
 function popOne(ctx: Context, key: ByteString, list: ListValue, side: Side): Reply {
   const element = list.pop(side) ?? null;
-  elementsRemoved(ctx, key, list, { side, count: 1 });
+  afterElementsPopped(ctx, key, list, { side, count: 1 });
   ctx.effect(side === 'left' ? 'LPOP' : 'RPOP', key);
   return [key, element];
 }
 
 export const blmpop = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'blmpop',
     summary: 'Pops elements from the first non-empty list, blocking if all are empty.',
     since: '7.0.0',
@@ -89,7 +89,7 @@ export const blmpop = command(
     const popped = popFirst(ctx, request.keys, request);
     if (popped !== undefined) return popped;
     return new Block(request.keys, timeoutMs, NULL_ARRAY, (key) => {
-      const list = readyList(ctx, key);
+      const list = listForBlockedClient(ctx, key);
       return list && popWithKey(ctx, key, list, request);
     });
   },
@@ -97,7 +97,7 @@ export const blmpop = command(
 
 export const blmove = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'blmove',
     summary:
       'Moves an element from either end of one list to either end of another, blocking if the source is empty.',
@@ -113,15 +113,15 @@ export const blmove = command(
     const route = parseMove(argv[1], argv[2], argv[3], argv[4]);
     const timeoutMs = timeoutArg(argv[5], ctx);
     // Redis propagates LEFT and RIGHT as the client wrote them if it didn't block, and in lowercase if it did.
-    const now = ['LMOVE', route.source, route.destination, argv[3], argv[4]];
-    const later = ['LMOVE', route.source, route.destination, route.from, route.to];
-    return moveOrWait(ctx, route, { timeoutMs, now, later });
+    const immediateEffect = ['LMOVE', route.source, route.destination, argv[3], argv[4]];
+    const unblockedEffect = ['LMOVE', route.source, route.destination, route.from, route.to];
+    return moveOrWait(ctx, route, { timeoutMs, immediateEffect, unblockedEffect });
   },
 );
 
 export const brpoplpush = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'brpoplpush',
     summary: 'Moves the tail of one list to the head of another, blocking if the source is empty.',
     since: '2.2.0',
@@ -138,24 +138,32 @@ export const brpoplpush = command(
     const [, source, destination] = argv;
     const route = { source, destination, from: 'right', to: 'left' } as const;
     const effect = ['RPOPLPUSH', source, destination];
-    return moveOrWait(ctx, route, { timeoutMs: timeoutArg(argv[3], ctx), now: effect, later: effect });
+    return moveOrWait(ctx, route, {
+      timeoutMs: timeoutArg(argv[3], ctx),
+      immediateEffect: effect,
+      unblockedEffect: effect,
+    });
   },
 );
 
-/** The timeout, and the commands to propagate for an immediate move (`now`) and for a move after blocking (`later`). */
-interface Wait {
+/** The timeout, and the commands to propagate for an immediate move (`immediateEffect`) and for a move after blocking (`unblockedEffect`). */
+interface BlockingMoveOptions {
   readonly timeoutMs: number;
-  readonly now: readonly string[];
-  readonly later: readonly string[];
+  readonly immediateEffect: readonly string[];
+  readonly unblockedEffect: readonly string[];
 }
 
 /**
  * Moves an element, or blocks if the source is empty. Redis replies with a null bulk string where blocking isn't
  * allowed (as in MULTI), but with a null array on timeout.
  */
-function moveOrWait(ctx: Context, route: MoveSpec, { timeoutMs, now, later }: Wait): Outcome {
-  if (writeList(ctx, route.source) !== undefined) return moveNow(ctx, route, now);
-  const serve = (key: ByteString) => readyList(ctx, key) && moveNow(ctx, route, later);
+function moveOrWait(
+  ctx: Context,
+  route: MoveSpec,
+  { timeoutMs, immediateEffect, unblockedEffect }: BlockingMoveOptions,
+): Outcome {
+  if (lookUpListForWrite(ctx, route.source) !== undefined) return moveNow(ctx, route, immediateEffect);
+  const serve = (key: ByteString) => listForBlockedClient(ctx, key) && moveNow(ctx, route, unblockedEffect);
   return new Block([route.source], timeoutMs, NULL_ARRAY, serve, null);
 }
 
@@ -169,7 +177,7 @@ function moveNow(ctx: Context, route: MoveSpec, effect: readonly string[]): Repl
  * Returns the list at a key that a blocked client is waiting on. Returns undefined instead of throwing if the key holds
  * another type, because other clients may be waiting for that type.
  */
-function readyList(ctx: Context, key: ByteString): ListValue | undefined {
+function listForBlockedClient(ctx: Context, key: ByteString): ListValue | undefined {
   const value = ctx.db.write(key);
   return value instanceof ListValue ? value : undefined;
 }

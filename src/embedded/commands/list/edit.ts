@@ -4,7 +4,7 @@ import { OK } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { writeList } from './pop.ts';
+import { lookUpListForWrite } from './pop.ts';
 
 export const lset = command(
   {
@@ -21,7 +21,7 @@ export const lset = command(
     reply: 'OK',
   },
   (ctx, argv) => {
-    const list = writeList(ctx, argv[1]);
+    const list = lookUpListForWrite(ctx, argv[1]);
     if (list === undefined) throw NO_SUCH_KEY;
     const index = integerArg(argv[2]);
     if (!list.items.set(index < 0 ? list.length + index : index, argv[3])) throw OUT_OF_RANGE;
@@ -48,7 +48,7 @@ export const linsert = command(
     const [, key, where, pivot, element] = argv;
     const after = isKeyword(where, 'AFTER');
     if (!after && !isKeyword(where, 'BEFORE')) throw SYNTAX;
-    const list = writeList(ctx, key);
+    const list = lookUpListForWrite(ctx, key);
     if (list === undefined) return 0;
     if (!list.insert(after ? 'after' : 'before', pivot, element)) return -1;
     ctx.wrote('l', 'linsert', key);
@@ -72,7 +72,7 @@ export const lrem = command(
   },
   (ctx, argv) => {
     const count = integerArg(argv[2]);
-    const list = writeList(ctx, argv[1]);
+    const list = lookUpListForWrite(ctx, argv[1]);
     if (list === undefined) return 0;
     const removed = list.remove(argv[3], count);
     if (removed === 0) return 0;
@@ -99,7 +99,7 @@ export const ltrim = command(
   (ctx, argv) => {
     const start = integerArg(argv[2]);
     const stop = integerArg(argv[3]);
-    const list = writeList(ctx, argv[1]);
+    const list = lookUpListForWrite(ctx, argv[1]);
     if (list === undefined) return OK;
     const before = list.length;
     list.items.trim(start < 0 ? before + start : start, (stop < 0 ? before + stop : stop) + 1);

@@ -4,7 +4,7 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { ListValue, type Side } from '../../keyspace/value/list.ts';
-import { elementsRemoved, sideArg, writeList } from './pop.ts';
+import { afterElementsPopped, lookUpListForWrite, sideArg } from './pop.ts';
 
 export const lmove = command(
   {
@@ -68,14 +68,14 @@ export function parseMove(
  * @throws ErrorReply WRONGTYPE, before anything has changed
  */
 export function moveElement(ctx: Context, route: MoveSpec): ByteString | null {
-  const source = writeList(ctx, route.source);
+  const source = lookUpListForWrite(ctx, route.source);
   if (source === undefined) return null;
-  let destination = writeList(ctx, route.destination);
+  let destination = lookUpListForWrite(ctx, route.destination);
   const element = source.pop(route.from) as ByteString;
   if (destination === undefined) ctx.db.put(route.destination, (destination = new ListValue()));
   destination.push(route.to, element);
   ctx.adds(route.destination, element);
   ctx.wrote('l', route.to === 'left' ? 'lpush' : 'rpush', route.destination, 0);
-  elementsRemoved(ctx, route.source, source, { side: route.from, count: 1 });
+  afterElementsPopped(ctx, route.source, source, { side: route.from, count: 1 });
   return element;
 }

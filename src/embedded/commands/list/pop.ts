@@ -13,7 +13,7 @@ import { expectClass } from '../../keyspace/value/value.ts';
 const BAD_NUMKEYS = new ErrorReply('ERR numkeys should be greater than 0');
 const BAD_COUNT = new ErrorReply('ERR count should be greater than 0');
 
-const row = {
+const baseSpec = {
   group: 'list',
   complexity: 'O(N) where N is the number of elements returned.',
   arity: -2,
@@ -25,7 +25,7 @@ const row = {
 
 export const lpop = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'lpop',
     summary: 'Pops elements from the head of a list, and deletes the key if it becomes empty.',
     since: '1.0.0',
@@ -36,7 +36,7 @@ export const lpop = command(
 
 export const rpop = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'rpop',
     summary: 'Pops elements from the tail of a list, and deletes the key if it becomes empty.',
     since: '1.0.0',
@@ -47,15 +47,15 @@ export const rpop = command(
 
 function pop(ctx: Context, argv: Argv<-2>, side: Side): Reply {
   if (argv.length === 2) {
-    const list = writeList(ctx, argv[1]);
+    const list = lookUpListForWrite(ctx, argv[1]);
     if (list === undefined) return null;
     const element = list.pop(side) ?? null;
-    elementsRemoved(ctx, argv[1], list, { side, count: 1 });
+    afterElementsPopped(ctx, argv[1], list, { side, count: 1 });
     return element;
   }
   if (argv.length > 3) throw wrongArity(side === 'left' ? 'lpop' : 'rpop');
   const count = boundedArg(arg(argv, 2), 0, Infinity, NOT_POSITIVE);
-  const list = writeList(ctx, argv[1]);
+  const list = lookUpListForWrite(ctx, argv[1]);
   if (list === undefined) return NULL_ARRAY;
   return count === 0 ? EMPTY_ARRAY : popMany(ctx, argv[1], list, { side, count });
 }
@@ -115,7 +115,7 @@ export function sideArg(text: ByteString): Side {
  */
 export function popFirst(ctx: Context, keys: readonly ByteString[], take: PopOptions): Reply | undefined {
   for (const key of keys) {
-    const list = writeList(ctx, key);
+    const list = lookUpListForWrite(ctx, key);
     if (list !== undefined) return popWithKey(ctx, key, list, take);
   }
   return undefined;
@@ -130,12 +130,12 @@ export function popWithKey(ctx: Context, key: ByteString, list: ListValue, take:
 
 function popMany(ctx: Context, key: ByteString, list: ListValue, { side, count }: PopOptions): ByteString[] {
   const elements = list.popMany(side, count);
-  elementsRemoved(ctx, key, list, { side, count: elements.length });
+  afterElementsPopped(ctx, key, list, { side, count: elements.length });
   return elements;
 }
 
 /** Call this after popping elements. It publishes the keyspace event, and deletes the list if it is now empty. */
-export function elementsRemoved(
+export function afterElementsPopped(
   ctx: Context,
   key: ByteString,
   list: ListValue,
@@ -146,6 +146,6 @@ export function elementsRemoved(
 }
 
 /** Looks up a list for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeList(ctx: Context, key: ByteString): ListValue | undefined {
+export function lookUpListForWrite(ctx: Context, key: ByteString): ListValue | undefined {
   return expectClass(ctx.db.write(key), ListValue);
 }

@@ -6,7 +6,7 @@ import { command } from '../../core/run/handler.ts';
 import { ListValue, type Side } from '../../keyspace/value/list.ts';
 import { expectClass } from '../../keyspace/value/value.ts';
 
-const row = {
+const baseSpec = {
   group: 'list',
   complexity: 'O(N) where N is the number of elements given.',
   arity: -3,
@@ -18,7 +18,7 @@ const row = {
 
 export const lpush = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'lpush',
     summary: 'Pushes elements onto the head of a list one by one, creating the list if necessary.',
     since: '1.0.0',
@@ -33,7 +33,7 @@ export const lpush = command(
 
 export const rpush = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'rpush',
     summary: 'Pushes elements onto the tail of a list one by one, creating the list if necessary.',
     since: '1.0.0',
@@ -48,7 +48,7 @@ export const rpush = command(
 
 export const lpushx = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'lpushx',
     summary: 'Pushes elements onto the head of a list, only if the list exists.',
     since: '2.2.0',
@@ -63,7 +63,7 @@ export const lpushx = command(
 
 export const rpushx = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'rpushx',
     summary: 'Pushes elements onto the tail of a list, only if the list exists.',
     since: '2.2.0',

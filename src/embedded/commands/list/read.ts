@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { boundedArg, int64Arg, integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
@@ -26,7 +26,7 @@ export const llen = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readList(ctx, argv[1])?.length ?? 0,
+  (ctx, argv) => lookUpListForRead(ctx, argv[1])?.length ?? 0,
 );
 
 export const lindex = command(
@@ -44,7 +44,7 @@ export const lindex = command(
     reply: 'string?',
   },
   (ctx, argv) => {
-    const list = readList(ctx, argv[1]);
+    const list = lookUpListForRead(ctx, argv[1]);
     if (list === undefined) return null;
     const index = integerArg(argv[2]);
     return list.items.get(index < 0 ? list.length + index : index) ?? null;
@@ -68,11 +68,13 @@ export const lrange = command(
   (ctx, argv) => {
     const start = integerArg(argv[2]);
     const stop = integerArg(argv[3]);
-    const list = readList(ctx, argv[1]);
+    const list = lookUpListForRead(ctx, argv[1]);
     if (list === undefined) return EMPTY_ARRAY;
     const { length } = list;
     const [from, to] = [start < 0 ? length + start : start, (stop < 0 ? length + stop : stop) + 1];
-    workMeter.need(Math.max(0, Math.min(to, length) - Math.max(from, 0)) * BYTES.slot);
+    allocationMeter.reserveOrThrow(
+      Math.max(0, Math.min(to, length) - Math.max(from, 0)) * ESTIMATED_BYTES.slot,
+    );
     return list.items.slice(from, to);
   },
 );
@@ -103,8 +105,8 @@ export const lpos = command(
     reply: 'integer? | integer[] with COUNT',
   },
   (ctx, argv) => {
-    const options = positionOptions(argv, ctx.compat.limitsRank);
-    const list = readList(ctx, argv[1]);
+    const options = parsePositionOptions(argv, ctx.compat.limitsRank);
+    const list = lookUpListForRead(ctx, argv[1]);
     const found = list === undefined ? [] : positionsOf(list, argv[2], options);
     return options.count === undefined ? (found[0] ?? null) : (found as Reply);
   },
@@ -119,7 +121,7 @@ interface PositionOptions {
   readonly maxlen: number;
 }
 
-function positionOptions(argv: Argv, limitsRank: boolean): PositionOptions {
+function parsePositionOptions(argv: Argv, limitsRank: boolean): PositionOptions {
   let rank = 1;
   let count: number | undefined;
   let maxlen = 0;
@@ -150,12 +152,13 @@ function positionsOf(list: ListValue, element: ByteString, options: PositionOpti
     if (items.get(at) !== element) continue;
     if (skip > 0) skip--;
     // Ask for the next growth of the array, which is the only thing that is allocated.
-    else if (found.push(at) % 2 ** 16 === 0) workMeter.need(found.length * (BYTES.pushed - BYTES.slot));
+    else if (found.push(at) % 2 ** 16 === 0)
+      allocationMeter.reserveOrThrow(found.length * (ESTIMATED_BYTES.pushed - ESTIMATED_BYTES.slot));
   }
   return found;
 }
 
 /** Looks up a list for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-function readList(ctx: Context, key: ByteString): ListValue | undefined {
+function lookUpListForRead(ctx: Context, key: ByteString): ListValue | undefined {
   return expectClass(ctx.db.read(key), ListValue);
 }

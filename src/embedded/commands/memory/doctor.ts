@@ -6,7 +6,7 @@ import type { Server } from '../../core/run/server.ts';
 const MIB = 2 ** 20;
 /** Below this much data, MEMORY DOCTOR reports that there is too little to diagnose. */
 const MIN_DIAGNOSED_BYTES = 5 * MIB;
-const MANY_SCRIPTS = 1000;
+const SCRIPT_COUNT_THRESHOLD = 1000;
 
 interface CheckInput {
   readonly core: Server;
@@ -17,31 +17,31 @@ interface CheckInput {
 const CHECKS: readonly ((input: CheckInput) => string | undefined)[] = [
   () =>
     heapRoomBytes() < heapLimitBytes() / 10
-      ? `V8's heap is nearly full, and writes will be rejected once it fills up. The limit is ${inMib(heapLimitBytes())}; raise it with node --max-old-space-size.`
+      ? `V8's heap is nearly full, and writes will be rejected once it fills up. The limit is ${formatMib(heapLimitBytes())}; raise it with node --max-old-space-size.`
       : undefined,
   ({ core }) =>
     core.config.maxmemory > heapLimitBytes() / 2
-      ? `maxmemory is more than half of V8's heap (${inMib(heapLimitBytes())}). The garbage collector needs headroom, so lower maxmemory or start node with a larger --max-old-space-size.`
+      ? `maxmemory is more than half of V8's heap (${formatMib(heapLimitBytes())}). The garbage collector needs headroom, so lower maxmemory or start node with a larger --max-old-space-size.`
       : undefined,
   ({ usage: { clientBytes, totalBytes } }) =>
     clientBytes > totalBytes / 4
-      ? `Client buffers use ${inMib(clientBytes)}. Check qbuf and omem in CLIENT LIST to find the clients, and set maxmemory-clients to limit them.`
+      ? `Client buffers use ${formatMib(clientBytes)}. Check qbuf and omem in CLIENT LIST to find the clients, and set maxmemory-clients to limit them.`
       : undefined,
   ({ core }) => {
     const count = core.scripts.used?.usage().count ?? 0;
-    return count > MANY_SCRIPTS
+    return count > SCRIPT_COUNT_THRESHOLD
       ? `${count} scripts are cached. Instead of generating a script for each call, pass the values that change in KEYS and ARGV.`
       : undefined;
   },
 ];
 
-export function diagnosis(server: Server): string {
+export function memoryDoctorReport(server: Server): string {
   const usage = memoryUsage(server);
   const found = CHECKS.flatMap((check) => check({ core: server, usage }) ?? []);
   if (found.length > 0) return found.map((problem) => `* ${problem}\n`).join('');
   if (usage.totalBytes < MIN_DIAGNOSED_BYTES)
     return 'There is too little data to diagnose memory problems.\n';
-  return `No problems found. ${usage.keyCount} keys use ${inMib(usage.totalBytes)}, and the heap limit is ${inMib(heapLimitBytes())}.\n`;
+  return `No problems found. ${usage.keyCount} keys use ${formatMib(usage.totalBytes)}, and the heap limit is ${formatMib(heapLimitBytes())}.\n`;
 }
 
 /** Lists the spaces of V8's heap, one per line. */
@@ -53,6 +53,6 @@ export function heapReport(): string {
   return `${lines.join('\n')}\n`;
 }
 
-function inMib(size: number): string {
+function formatMib(size: number): string {
   return `${(size / MIB).toFixed(1)} MiB`;
 }

@@ -4,21 +4,21 @@
  * physical memory.
  */
 import { Double, MapReply, type Reply } from '../../../base/reply.ts';
-import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
+import { isReleaseInRange, NEVER, releaseOf, type SinceVersions } from '../../compat/release.ts';
 import { memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { EXPIRY_BYTES, KEY_BYTES } from '../../keyspace/usage/key-sizes.ts';
 
-export function statistics(server: Server): Reply {
+export function memoryStatsReply(server: Server): Reply {
   const usage = memoryUsage(server);
   const overhead = usage.totalBytes - usage.datasetBytes;
-  const netBytes = Math.max(1, usage.totalBytes - usage.startBytes);
+  const netBytes = Math.max(1, usage.totalBytes - usage.startupBytes);
   return MapReply.of(
     withNewerFields(server, [
       ['peak.allocated', usage.peakBytes],
       ['total.allocated', usage.totalBytes],
-      ['startup.allocated', usage.startBytes],
+      ['startup.allocated', usage.startupBytes],
       ['replication.backlog', 0],
       ['clients.slaves', 0],
       ['clients.normal', usage.clientBytes],
@@ -27,14 +27,14 @@ export function statistics(server: Server): Reply {
       ['lua.caches', usage.scriptBytes],
       ['functions.caches', usage.functionBytes],
       ...server.keyspace.databases.filter((db) => db.size > 0).map((db) => databaseField(db, server.compat)),
-      [LAST_DATABASE, 0],
+      [AFTER_DATABASES_MARKER, 0],
       ['overhead.total', overhead],
       ['keys.count', usage.keyCount],
       ['keys.bytes-per-key', usage.keyCount === 0 ? 0 : Math.floor(netBytes / usage.keyCount)],
       ['dataset.bytes', usage.datasetBytes],
       ['dataset.percentage', percentage(usage.datasetBytes, netBytes)],
       ['peak.percentage', percentage(usage.totalBytes, usage.peakBytes)],
-      ...processFields(server, usage.totalBytes),
+      ...processMemoryFields(server, usage.totalBytes),
     ]),
   );
 }
@@ -42,30 +42,30 @@ export function statistics(server: Server): Reply {
 type Field = readonly [name: string, value: Reply];
 
 /** A placeholder that marks the position after the per-database fields. */
-const LAST_DATABASE = '';
+const AFTER_DATABASES_MARKER = '';
 
-const REDIS_7_4: Since = ['7.4', '8.0'];
+const REDIS_7_4: SinceVersions = ['7.4', '8.0'];
 /**
  * The fields that newer server versions added. `after` names the field that precedes them in the reply. tidelock has
  * nothing to report for these fields, so all are 0.
  */
-const NEWER_FIELDS: readonly (readonly [after: string, since: Since, names: string])[] = [
+const NEWER_FIELDS: readonly (readonly [after: string, since: SinceVersions, names: string])[] = [
   ['replication.backlog', ['8.0', NEVER], 'replica.fullsync.buffer'],
   ['replication.backlog', [NEVER, '9.0'], 'replicas.repl.buffer'],
   ['clients.normal', ['8.8', NEVER], 'clients.normal.shared clients.normal.unshared'],
   ['cluster.links', [NEVER, '9.0'], 'cluster.slot_import cluster.slot_export'],
   ['functions.caches', ['8.0', NEVER], 'script.VMs'],
-  [LAST_DATABASE, REDIS_7_4, 'overhead.db.hashtable.lut overhead.db.hashtable.rehashing'],
+  [AFTER_DATABASES_MARKER, REDIS_7_4, 'overhead.db.hashtable.lut overhead.db.hashtable.rehashing'],
   ['overhead.total', REDIS_7_4, 'db.dict.rehashing.count'],
   ['allocator.resident', REDIS_7_4, 'allocator.muzzy'],
 ];
 
 function withNewerFields({ compat }: Server, fields: readonly Field[]): readonly Field[] {
-  if (compat.server === 'redis-7.0') return fields.filter(([name]) => name !== LAST_DATABASE);
+  if (compat.server === 'redis-7.0') return fields.filter(([name]) => name !== AFTER_DATABASES_MARKER);
   const release = releaseOf(compat);
-  const added = NEWER_FIELDS.filter(([, since]) => isSince(release, since));
+  const added = NEWER_FIELDS.filter(([, since]) => isReleaseInRange(release, since));
   return fields.flatMap((field) => [
-    ...(field[0] === LAST_DATABASE ? [] : [field]),
+    ...(field[0] === AFTER_DATABASES_MARKER ? [] : [field]),
     ...added
       .filter(([after]) => after === field[0])
       .flatMap(([, , names]) => names.split(' ').map((name): Field => [name, 0])),
@@ -81,7 +81,7 @@ function databaseField(db: Database, { server }: Server['compat']): Field {
   return [`db.${db.index}`, tables];
 }
 
-function processFields(server: Server, totalBytes: number): readonly Field[] {
+function processMemoryFields(server: Server, totalBytes: number): readonly Field[] {
   const { heapUsed, heapTotal, external, rss } = processMemory(server);
   const allocated = heapUsed + external;
   const active = heapTotal + external;

@@ -5,15 +5,15 @@ import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import type { CommandLog, LogName } from '../../core/observe/command-log.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { countArg, newestEntries } from './slow-log.ts';
 
-const NAMES: readonly LogName[] = ['slow', 'large-request', 'large-reply'];
-const BAD_TYPE = new ErrorReply(`ERR type should be one of the following: ${NAMES.join(', ')}`);
+const LOG_NAMES: readonly LogName[] = ['slow', 'large-request', 'large-reply'];
+const BAD_TYPE = new ErrorReply(`ERR type should be one of the following: ${LOG_NAMES.join(', ')}`);
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '',
   valkeySince: '8.1.0',
@@ -21,53 +21,53 @@ const row = {
   flags: 'admin loading stale',
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;
-const TYPE = 'type(SLOW|LARGE-REQUEST|LARGE-REPLY)';
+const TYPE_SYNTAX = 'type(SLOW|LARGE-REQUEST|LARGE-REPLY)';
 
-function logNamed({ observer }: Server, arg: ByteString): CommandLog {
-  const name = NAMES.find((each) => isKeyword(arg, each.toUpperCase()));
+function requireLog({ observer }: Server, arg: ByteString): CommandLog {
+  const name = LOG_NAMES.find((each) => isKeyword(arg, each.toUpperCase()));
   if (name === undefined) throw BAD_TYPE;
   return observer.logs[name];
 }
 
 const get = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'get',
     summary: 'Returns the newest entries of a log; -1 means all.',
     arity: 4,
     tips: ['request_policy:all_nodes', 'nondeterministic_output'],
-    syntax: `count ${TYPE}`,
+    syntax: `count ${TYPE_SYNTAX}`,
   },
   ({ server }, argv) => {
     const count = countArg(argv[2]);
-    return newestEntries(logNamed(server, argv[3]), count);
+    return newestEntries(requireLog(server, argv[3]), count);
   },
 );
 
 const len = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'len',
     summary: 'Returns how many entries a log has.',
     complexity: 'O(1)',
     arity: 3,
     tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],
-    syntax: TYPE,
+    syntax: TYPE_SYNTAX,
   },
-  ({ server }, argv) => logNamed(server, argv[2]).length,
+  ({ server }, argv) => requireLog(server, argv[2]).length,
 );
 
 const reset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'reset',
     summary: 'Empties a log.',
     arity: 3,
     tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-    syntax: TYPE,
+    syntax: TYPE_SYNTAX,
   },
   ({ server }, argv) => {
-    logNamed(server, argv[2]).clear();
+    requireLog(server, argv[2]).clear();
     return OK;
   },
 );
@@ -83,8 +83,8 @@ const help = helpCommand('COMMANDLOG', { group: 'server', acl: 'slow', since: ''
   '    The types are slow, large-request and large-reply.',
 ]);
 
-export const commandlog = container({
-  ...row,
+export const commandlog = containerCommand({
+  ...baseSpec,
   name: 'commandlog',
   summary: 'Shows the slowest commands, and the largest requests and replies.',
   complexity: 'Depends on the subcommand',

@@ -4,7 +4,7 @@ import type { LatencyEvents, LatencySeries } from '../../core/observe/latency-ev
 import type { Config } from '../../core/parameter/config.ts';
 
 /** The advice for each event type, given the current configuration. Undefined means that there is no advice. */
-const ADVICE: Readonly<Record<string, (config: Config) => string | undefined>> = {
+const ADVICE_BY_EVENT: Readonly<Record<string, (config: Config) => string | undefined>> = {
   command: ({ 'slowlog-log-slower-than': slowerThan, 'latency-monitor-threshold': thresholdMs }) =>
     slowerThan < 0 || slowerThan > thresholdMs * 1000
       ? `The slow log misses some of these commands. To record them, run CONFIG SET slowlog-log-slower-than ${thresholdMs * 1000}.`
@@ -21,9 +21,9 @@ export function latencyReport({ isOn, series }: LatencyEvents, config: Config, n
       ? `No event has taken ${config['latency-monitor-threshold']} ms or longer.\n`
       : 'Latency monitoring is off. To enable it, run CONFIG SET latency-monitor-threshold <milliseconds>.\n';
   const events = [...series].map(
-    ([event, each], i) => `${i + 1}. ${event}: ${summaryOf(each, nowSeconds)}\n`,
+    ([event, each], i) => `${i + 1}. ${event}: ${summarizeSeries(each, nowSeconds)}\n`,
   );
-  const advice = [...series.keys()].flatMap((event) => ADVICE[event]?.(config) ?? []);
+  const advice = [...series.keys()].flatMap((event) => ADVICE_BY_EVENT[event]?.(config) ?? []);
   return [
     'These events caused latency spikes:\n\n',
     ...events,
@@ -31,7 +31,7 @@ export function latencyReport({ isOn, series }: LatencyEvents, config: Config, n
   ].join('');
 }
 
-function summaryOf({ samples, maxMs }: LatencySeries, nowSeconds: number): string {
+function summarizeSeries({ samples, maxMs }: LatencySeries, nowSeconds: number): string {
   const latencies = samples.map(({ ms }) => ms);
   const average = mean(latencies);
   const deviation = mean(latencies.map((ms) => Math.abs(ms - average)));

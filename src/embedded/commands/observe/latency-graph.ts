@@ -7,11 +7,11 @@ import type { LatencySample, LatencySeries } from '../../core/observe/latency-ev
 const COLUMNS = 80;
 const ROWS = 4;
 /** The characters for the top of a column. Each row can show three heights. */
-const TOPS = '_o#';
-const HEIGHTS = ROWS * TOPS.length;
+const BAR_TOP_CHARACTERS = '_o#';
+const HEIGHT_LEVEL_COUNT = ROWS * BAR_TOP_CHARACTERS.length;
 
 /** The units for a sample's age, from longest to shortest, with their lengths in seconds. */
-const UNITS = [
+const AGE_UNITS = [
   ['d', 86_400],
   ['h', 3600],
   ['m', 60],
@@ -30,29 +30,35 @@ export function latencyGraph(
   for (let at = 0; at < samples.length; at += COLUMNS) {
     const part = samples.slice(at, at + COLUMNS);
     parts.push(
-      [...bars(part, low, high), ' '.repeat(part.length), ...labels(part, nowSeconds), ''].join('\n'),
+      [...drawBars(part, low, high), ' '.repeat(part.length), ...drawAgeLabels(part, nowSeconds), ''].join(
+        '\n',
+      ),
     );
   }
   const title = `${event} - high ${high} ms, low ${low} ms (all time high ${maxMs} ms)`;
   return `${title}\n${'-'.repeat(COLUMNS)}\n${parts.join('\n')}`;
 }
 
-function bars(samples: readonly LatencySample[], low: number, high: number): readonly string[] {
+function drawBars(samples: readonly LatencySample[], low: number, high: number): readonly string[] {
   const range = Math.max(1, high - low);
-  const heights = samples.map(({ ms }) => Math.min(HEIGHTS - 1, Math.floor(((ms - low) * HEIGHTS) / range)));
+  const heights = samples.map(({ ms }) =>
+    Math.min(HEIGHT_LEVEL_COUNT - 1, Math.floor(((ms - low) * HEIGHT_LEVEL_COUNT) / range)),
+  );
   return Array.from({ length: ROWS }, (_, row) => {
-    const floor = (ROWS - row - 1) * TOPS.length;
-    return heights.map((height) => (height < floor ? ' ' : (TOPS[height - floor] ?? '|'))).join('');
+    const floor = (ROWS - row - 1) * BAR_TOP_CHARACTERS.length;
+    return heights
+      .map((height) => (height < floor ? ' ' : (BAR_TOP_CHARACTERS[height - floor] ?? '|')))
+      .join('');
   });
 }
 
-function labels(samples: readonly LatencySample[], nowSeconds: number): readonly string[] {
-  const ages = samples.map(({ atSeconds }) => ageOf(nowSeconds - atSeconds));
+function drawAgeLabels(samples: readonly LatencySample[], nowSeconds: number): readonly string[] {
+  const ages = samples.map(({ atSeconds }) => formatAge(nowSeconds - atSeconds));
   const length = Math.max(...ages.map((age) => age.length));
   return Array.from({ length }, (_, row) => ages.map((age) => age[row] ?? ' ').join(''));
 }
 
-function ageOf(seconds: number): string {
-  const [letter, length] = UNITS.find(([, each]) => seconds >= each) ?? ['s', 1];
+function formatAge(seconds: number): string {
+  const [letter, length] = AGE_UNITS.find(([, each]) => seconds >= each) ?? ['s', 1];
   return `${Math.floor(seconds / length)}${letter}`;
 }

@@ -3,13 +3,13 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, MapReply, type Reply, Verbatim } from '../../../base/reply.ts';
 import type { Command, CommandSpec } from '../../core/command/command.ts';
 import type { Histogram } from '../../core/observe/histogram.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { latencyReport } from './latency-doctor.ts';
 import { latencyGraph } from './latency-graph.ts';
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '2.8.13',
   complexity: 'O(1)',
@@ -20,7 +20,7 @@ const row = {
 
 const latest = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'latest',
     summary: 'Returns the latest and the maximum latency of each event.',
     arity: 2,
@@ -36,7 +36,7 @@ const latest = command(
 
 const history = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'history',
     summary: 'Returns the timestamped latency samples of an event.',
     arity: 3,
@@ -48,7 +48,7 @@ const history = command(
 
 const graph = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'graph',
     summary: 'Draws a text graph of the latency of an event.',
     arity: 3,
@@ -63,7 +63,7 @@ const graph = command(
 
 const doctor = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'doctor',
     summary: 'Returns a readable latency report with suggestions.',
     arity: 2,
@@ -79,7 +79,7 @@ const doctor = command(
 
 const reset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'reset',
     summary:
       'Clears the samples of the given events (all by default), and returns how many events were cleared.',
@@ -96,7 +96,7 @@ const reset = command(
 
 const histogram = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'histogram',
     summary: 'Returns how many calls of each command took up to 1, 2, 4 … microseconds.',
     since: '7.0.0',
@@ -107,7 +107,9 @@ const histogram = command(
   ({ server }, argv) => {
     const { categories } = server.commands;
     const asked =
-      argv.length === 2 ? categories.all : argv.slice(2).flatMap((name) => commandsNamed(server, name));
+      argv.length === 2
+        ? categories.all
+        : argv.slice(2).flatMap((name) => findCommandWithSubcommands(server, name));
     const flat: Reply[] = [];
     for (const each of asked) {
       const found = server.stats.histogramOf(each);
@@ -118,7 +120,7 @@ const histogram = command(
 );
 
 /** Returns the command with a name such as `get` or `config|get`, together with its subcommands. */
-function commandsNamed(server: Server, name: ByteString): readonly Command[] {
+function findCommandWithSubcommands(server: Server, name: ByteString): readonly Command[] {
   const found = server.commands.withFullName(name);
   return found === undefined ? [] : [found, ...(found.subcommands ?? [])];
 }
@@ -144,8 +146,8 @@ const help = helpCommand('LATENCY', { group: 'server', acl: 'slow', since: '2.8.
   '    Clear the samples of the given events (all by default).',
 ]);
 
-export const latencyCommand = container({
-  ...row,
+export const latencyCommand = containerCommand({
+  ...baseSpec,
   name: 'latency',
   summary: 'Reports on server latency.',
   complexity: 'Depends on the subcommand',

@@ -1,18 +1,18 @@
 /** The SLOWLOG command. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { tooManyArguments } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import { boundedArg } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import type { CommandLog, LogEntry } from '../../core/observe/command-log.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 
 const BAD_COUNT = new ErrorReply('ERR count should be greater than or equal to -1');
 const DEFAULT_COUNT = 10;
 const INT64_MAX = 2 ** 63;
 
-const row = {
+const baseSpec = {
   group: 'server',
   since: '2.2.12',
   complexity: 'O(n) where n is the number of entries',
@@ -22,7 +22,7 @@ const row = {
 
 const get = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'get',
     summary: 'Returns the newest entries of the slow log; -1 means all.',
     arity: -2,
@@ -31,7 +31,7 @@ const get = command(
     history: ['4.0.0 Entries include the address and name of the client.'],
   },
   ({ server }, argv) => {
-    if (argv.length > 3) throw tooManyArguments('slowlog', argv[1]);
+    if (argv.length > 3) throw subcommandSyntaxError('slowlog', argv[1]);
     return newestEntries(
       server.observer.logs.slow,
       argv[2] === undefined ? DEFAULT_COUNT : countArg(argv[2]),
@@ -57,7 +57,7 @@ function entryReply({ id, atMs, amount, argv, addr, clientName }: LogEntry): Rep
 
 const len = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'len',
     summary: 'Returns how many entries the slow log has.',
     complexity: 'O(1)',
@@ -70,7 +70,7 @@ const len = command(
 
 const reset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'reset',
     summary: 'Empties the slow log.',
     arity: 2,
@@ -93,8 +93,8 @@ const help = helpCommand('SLOWLOG', { group: 'server', acl: 'slow', since: '6.2.
   '    Empty the log.',
 ]);
 
-export const slowlog = container({
-  ...row,
+export const slowlog = containerCommand({
+  ...baseSpec,
   name: 'slowlog',
   summary: 'Shows the log of slow commands.',
   complexity: 'Depends on the subcommand',

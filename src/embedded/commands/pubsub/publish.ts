@@ -1,19 +1,19 @@
 /** PUBLISH, SPUBLISH and PUBSUB. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { tooManyArguments } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError } from '../../../base/error-reply.ts';
 import type { Reply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { command, container, type Handler } from '../../core/run/handler.ts';
+import { command, containerCommand, type Handler } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 
-const row = { group: 'pubsub', acl: 'pubsub fast' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'pubsub', acl: 'pubsub fast' } as const satisfies Partial<CommandSpec>;
 
 export const publish = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'publish',
     summary: 'Sends a message to a channel and returns how many clients received it.',
     since: '2.0.0',
@@ -33,7 +33,7 @@ export const publish = command(
 
 export const spublish = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'spublish',
     summary: 'Sends a message to a shard channel and returns how many clients received it.',
     since: '7.0.0',
@@ -84,7 +84,7 @@ function introspectionCommand(
   );
 }
 
-export const pubsub = container({
+export const pubsub = containerCommand({
   name: 'pubsub',
   summary: 'Returns information about channels and their subscribers.',
   since: '2.8.0',
@@ -99,7 +99,7 @@ export const pubsub = container({
       'channels',
       -2,
       { since: '2.8.0', summary: 'Lists the channels that have subscribers.', syntax: '[pattern]' },
-      (ctx, argv) => matching(ctx.server.pubsub.channelNames(), argv),
+      (ctx, argv) => filterByPattern(ctx.server.pubsub.channelNames(), argv),
     ),
     introspectionCommand(
       'numpat',
@@ -111,13 +111,14 @@ export const pubsub = container({
       'numsub',
       -2,
       { since: '2.8.0', summary: 'Counts the subscribers of channels.', syntax: '[channel ...]' },
-      (ctx, argv) => counts(argv.slice(2), (channel) => ctx.server.pubsub.subscriberCount(channel)),
+      (ctx, argv) =>
+        subscriberCountsReply(argv.slice(2), (channel) => ctx.server.pubsub.subscriberCount(channel)),
     ),
     introspectionCommand(
       'shardchannels',
       -2,
       { since: '7.0.0', summary: 'Lists the shard channels that have subscribers.', syntax: '[pattern]' },
-      (ctx, argv) => matching(ctx.server.pubsub.shardChannelNames(), argv),
+      (ctx, argv) => filterByPattern(ctx.server.pubsub.shardChannelNames(), argv),
     ),
     introspectionCommand(
       'shardnumsub',
@@ -127,18 +128,22 @@ export const pubsub = container({
         summary: 'Counts the subscribers of shard channels.',
         syntax: '[shardchannel ...]',
       },
-      (ctx, argv) => counts(argv.slice(2), (channel) => ctx.server.pubsub.shardSubscriberCount(channel)),
+      (ctx, argv) =>
+        subscriberCountsReply(argv.slice(2), (channel) => ctx.server.pubsub.shardSubscriberCount(channel)),
     ),
     help,
   ],
 });
 
-function matching(names: readonly ByteString[], argv: readonly ByteString[]): Reply {
-  if (argv.length > 3) throw tooManyArguments('pubsub', argv[1] as ByteString);
+function filterByPattern(names: readonly ByteString[], argv: readonly ByteString[]): Reply {
+  if (argv.length > 3) throw subcommandSyntaxError('pubsub', argv[1] as ByteString);
   const pattern = argv[2];
   return pattern === undefined ? names : names.filter(compileGlob(pattern));
 }
 
-function counts(channels: readonly ByteString[], count: (channel: ByteString) => number): Reply {
+function subscriberCountsReply(
+  channels: readonly ByteString[],
+  count: (channel: ByteString) => number,
+): Reply {
   return channels.flatMap((channel) => [channel, count(channel)]);
 }

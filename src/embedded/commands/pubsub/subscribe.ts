@@ -11,34 +11,34 @@ import type { Context } from '../../core/run/context.ts';
 import { command, type Handler } from '../../core/run/handler.ts';
 
 interface SubscriptionKind {
-  readonly join: (ctx: Context, channel: ByteString) => void;
-  readonly leave: (ctx: Context, channel: ByteString) => void;
-  readonly own: (session: Session) => ReadonlySet<ByteString>;
+  readonly subscribe: (ctx: Context, channel: ByteString) => void;
+  readonly unsubscribe: (ctx: Context, channel: ByteString) => void;
+  readonly subscriptionsOf: (session: Session) => ReadonlySet<ByteString>;
   readonly count: (session: Session) => number;
 }
 
-const CHANNEL: SubscriptionKind = {
-  join: (ctx, channel) => ctx.server.pubsub.subscribe(ctx.session, channel),
-  leave: (ctx, channel) => ctx.server.pubsub.unsubscribe(ctx.session, channel),
-  own: (session) => session.channels,
+const CHANNEL_SUBSCRIPTION: SubscriptionKind = {
+  subscribe: (ctx, channel) => ctx.server.pubsub.subscribe(ctx.session, channel),
+  unsubscribe: (ctx, channel) => ctx.server.pubsub.unsubscribe(ctx.session, channel),
+  subscriptionsOf: (session) => session.channels,
   count: (session) => session.subscriptionCount,
 };
 
-const PATTERN: SubscriptionKind = {
-  join: (ctx, pattern) => ctx.server.pubsub.subscribePattern(ctx.session, pattern),
-  leave: (ctx, pattern) => ctx.server.pubsub.unsubscribePattern(ctx.session, pattern),
-  own: (session) => session.patterns,
+const PATTERN_SUBSCRIPTION: SubscriptionKind = {
+  subscribe: (ctx, pattern) => ctx.server.pubsub.subscribePattern(ctx.session, pattern),
+  unsubscribe: (ctx, pattern) => ctx.server.pubsub.unsubscribePattern(ctx.session, pattern),
+  subscriptionsOf: (session) => session.patterns,
   count: (session) => session.subscriptionCount,
 };
 
-const SHARD: SubscriptionKind = {
-  join: (ctx, channel) => ctx.server.pubsub.subscribeShard(ctx.session, channel),
-  leave: (ctx, channel) => ctx.server.pubsub.unsubscribeShard(ctx.session, channel),
-  own: (session) => session.shardChannels,
+const SHARD_SUBSCRIPTION: SubscriptionKind = {
+  subscribe: (ctx, channel) => ctx.server.pubsub.subscribeShard(ctx.session, channel),
+  unsubscribe: (ctx, channel) => ctx.server.pubsub.unsubscribeShard(ctx.session, channel),
+  subscriptionsOf: (session) => session.shardChannels,
   count: (session) => session.shardChannels.size,
 };
 
-const row = {
+const baseSpec = {
   group: 'pubsub',
   flags: 'pubsub noscript loading stale',
   acl: 'pubsub slow',
@@ -47,7 +47,7 @@ const shardKeys = [keyRange(1, -1, 1, 'not_key')];
 
 export const subscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'subscribe',
     summary: 'Subscribes to channels.',
     since: '2.0.0',
@@ -55,12 +55,12 @@ export const subscribe = command(
     arity: -2,
     syntax: 'channel ...',
   },
-  subscribeHandler('subscribe', CHANNEL),
+  subscribeHandler('subscribe', CHANNEL_SUBSCRIPTION),
 );
 
 export const unsubscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'unsubscribe',
     summary: 'Unsubscribes from the given channels (all by default).',
     since: '2.0.0',
@@ -68,12 +68,12 @@ export const unsubscribe = command(
     arity: -1,
     syntax: '[channel ...]',
   },
-  unsubscribeHandler('unsubscribe', CHANNEL),
+  unsubscribeHandler('unsubscribe', CHANNEL_SUBSCRIPTION),
 );
 
 export const psubscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'psubscribe',
     summary: 'Subscribes to all channels that match a pattern.',
     since: '2.0.0',
@@ -81,12 +81,12 @@ export const psubscribe = command(
     arity: -2,
     syntax: 'pattern(pattern) ...',
   },
-  subscribeHandler('psubscribe', PATTERN),
+  subscribeHandler('psubscribe', PATTERN_SUBSCRIPTION),
 );
 
 export const punsubscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'punsubscribe',
     summary: 'Unsubscribes from the given patterns (all by default).',
     since: '2.0.0',
@@ -94,12 +94,12 @@ export const punsubscribe = command(
     arity: -1,
     syntax: '[pattern ...]',
   },
-  unsubscribeHandler('punsubscribe', PATTERN),
+  unsubscribeHandler('punsubscribe', PATTERN_SUBSCRIPTION),
 );
 
 export const ssubscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'ssubscribe',
     summary: 'Subscribes to shard channels.',
     since: '7.0.0',
@@ -108,12 +108,12 @@ export const ssubscribe = command(
     keys: shardKeys,
     syntax: 'shardchannel ...',
   },
-  subscribeHandler('ssubscribe', SHARD),
+  subscribeHandler('ssubscribe', SHARD_SUBSCRIPTION),
 );
 
 export const sunsubscribe = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'sunsubscribe',
     summary: 'Unsubscribes from the given shard channels (all by default).',
     since: '7.0.0',
@@ -122,7 +122,7 @@ export const sunsubscribe = command(
     keys: shardKeys,
     syntax: '[shardchannel ...]',
   },
-  unsubscribeHandler('sunsubscribe', SHARD),
+  unsubscribeHandler('sunsubscribe', SHARD_SUBSCRIPTION),
 );
 
 function subscribeHandler(name: string, kind: SubscriptionKind): Handler {
@@ -134,7 +134,7 @@ function subscribeHandler(name: string, kind: SubscriptionKind): Handler {
     if (!ctx.session.mayBlock) throw noListener;
     return new Sequence(
       argv.slice(1).map((channel) => {
-        kind.join(ctx, channel);
+        kind.subscribe(ctx, channel);
         return new Push([word, channel, kind.count(ctx.session)]);
       }),
     );
@@ -144,11 +144,11 @@ function subscribeHandler(name: string, kind: SubscriptionKind): Handler {
 function unsubscribeHandler(name: string, kind: SubscriptionKind): Handler {
   const word = bytes(name);
   return (ctx: Context, argv: Argv) => {
-    const channels = argv.length > 1 ? argv.slice(1) : [...kind.own(ctx.session)];
+    const channels = argv.length > 1 ? argv.slice(1) : [...kind.subscriptionsOf(ctx.session)];
     if (channels.length === 0) return new Push([word, null, kind.count(ctx.session)]);
     return new Sequence(
       channels.map((channel) => {
-        kind.leave(ctx, channel);
+        kind.unsubscribe(ctx, channel);
         return new Push([word, channel, kind.count(ctx.session)]);
       }),
     );

@@ -7,7 +7,7 @@ import { replicationOf } from './replicaof.ts';
 
 const FAILOVER_TO_MASTER = new ErrorReply("ERR PSYNC FAILOVER can't be sent to a master.");
 
-const row = {
+const baseSpec = {
   group: 'server',
   complexity: 'O(1)',
   acl: 'admin slow dangerous',
@@ -16,7 +16,7 @@ const row = {
 
 export const replconf = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'replconf',
     summary: 'Used by a replica to configure its link to the master.',
     since: '3.0.0',
@@ -30,7 +30,7 @@ export const replconf = command(
 
 export const psync = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'psync',
     complexity: '',
     summary: 'Used by a replica to start replication, with a partial resync if possible.',
@@ -49,7 +49,7 @@ export const psync = command(
 
 export const sync = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'sync',
     complexity: '',
     summary: 'Used by a replica to start replication with a full sync.',

@@ -9,10 +9,10 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 
 const BAD_PORT = new ErrorReply('ERR Invalid master port');
-const CONNECTED = new Status(bytes('OK Already connected to specified master'));
+const ALREADY_CONNECTED = new Status(bytes('OK Already connected to specified master'));
 const BAD_TIMEOUT = new ErrorReply('ERR FAILOVER timeout must be greater than 0');
 
-const row = {
+const baseSpec = {
   group: 'server',
   complexity: 'O(1)',
   arity: 3,
@@ -40,12 +40,12 @@ function handleReplicaOf(ctx: Context, argv: Argv<3>): Status {
   }
   const port = integerArg(argv[2], BAD_PORT);
   if (port < 0 || port > 65535) throw BAD_PORT;
-  return replication.replicaOf({ host: argv[1], port }) ? OK : CONNECTED;
+  return replication.replicaOf({ host: argv[1], port }) ? OK : ALREADY_CONNECTED;
 }
 
 export const replicaof = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'replicaof',
     summary: 'Makes this server a replica of another server, or promotes it to master.',
     since: '5.0.0',
@@ -55,7 +55,7 @@ export const replicaof = command(
 
 export const slaveof = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'slaveof',
     summary: 'The old name of REPLICAOF.',
     since: '1.0.0',
@@ -66,7 +66,7 @@ export const slaveof = command(
 
 export const failover = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'failover',
     summary: 'Swaps roles with a replica without losing any writes.',
     since: '6.2.0',
@@ -77,12 +77,12 @@ export const failover = command(
   (ctx, argv) => {
     const { replicas } = replicationOf(ctx);
     if (argv.length === 2 && isKeyword(argv[1], 'ABORT')) replicas.abortFailover();
-    else replicas.failOver(readFailover(argv));
+    else replicas.failOver(parseFailoverOptions(argv));
     return OK;
   },
 );
 
-function readFailover(argv: Argv): FailoverOptions {
+function parseFailoverOptions(argv: Argv): FailoverOptions {
   let target: ServerAddress | undefined;
   let timeoutMs = 0;
   let isForced = false;

@@ -8,7 +8,7 @@ import { keyNum } from '../../core/command/key-spec.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 
-export const callRow = {
+export const callSpec = {
   group: 'scripting',
   complexity: 'Depends on the script',
   arity: -3,
@@ -18,14 +18,14 @@ export const callRow = {
   syntax: 'script numkeys [key ...] [arg ...]',
 } as const satisfies Partial<CommandSpec>;
 
-export const readonlyCallRow = {
-  ...callRow,
+export const readonlyCallSpec = {
+  ...callSpec,
   since: '7.0.0',
   flags: 'readonly noscript stale skip_monitor no_mandatory_keys movablekeys',
   keys: [keyNum(2, 'RO access')],
 } as const satisfies Partial<CommandSpec>;
 
-/** The same key specification as in `callRow`, with the `notes` field that COMMAND INFO shows. */
+/** The same key specification as in `callSpec`, with the `notes` field that COMMAND INFO shows. */
 export const keysWithNotes = [
   {
     ...keyNum(2, 'RW access update'),
@@ -42,14 +42,14 @@ export const readonlyKeysWithNotes = [
 export const READ_WRITE = { readonly: false };
 export const READ_ONLY = { readonly: true };
 
-const FIRST_KEY = 3;
+const FIRST_KEY_INDEX = 3;
 
 /** Locates the keys and the arguments in a request. `error` is thrown if numkeys is not an integer. */
 export function parseScriptArguments(argv: Argv<-3>, error?: ErrorReply): ScriptArguments {
   const count = argv[2] === '0' ? 0 : integerArg(argv[2], error);
-  if (count > argv.length - FIRST_KEY) throw NUMKEYS_TOO_LARGE;
+  if (count > argv.length - FIRST_KEY_INDEX) throw NUMKEYS_TOO_LARGE;
   if (count < 0) throw NUMKEYS_NEGATIVE;
-  return { argv, firstKey: FIRST_KEY, firstArg: FIRST_KEY + count };
+  return { argv, firstKey: FIRST_KEY_INDEX, firstArg: FIRST_KEY_INDEX + count };
 }
 
 /** Returns the engine's script runner, creating it on first use. */

@@ -7,12 +7,12 @@ import type { ScriptMode } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import {
-  callRow,
+  callSpec,
   keysWithNotes,
   parseScriptArguments,
   READ_ONLY,
   READ_WRITE,
-  readonlyCallRow,
+  readonlyCallSpec,
   readonlyKeysWithNotes,
   runnerOf,
 } from './call.ts';
@@ -33,7 +33,7 @@ function evaluateSource(ctx: Context, argv: Argv<-3>, mode: ScriptMode): Outcome
 
 export const evaluate = command(
   {
-    ...callRow,
+    ...callSpec,
     name: 'eval',
     since: '2.6.0',
     summary: 'Runs a Lua script atomically.',
@@ -44,7 +44,7 @@ export const evaluate = command(
 
 export const evaluateReadonly = command(
   {
-    ...readonlyCallRow,
+    ...readonlyCallSpec,
     name: 'eval_ro',
     summary: 'Runs a read-only Lua script.',
     keys: readonlyKeysWithNotes,
@@ -54,7 +54,7 @@ export const evaluateReadonly = command(
 
 export const evaluateSha = command(
   {
-    ...callRow,
+    ...callSpec,
     name: 'evalsha',
     since: '2.6.0',
     summary: 'Runs a cached Lua script by its SHA1.',
@@ -69,7 +69,7 @@ export const evaluateSha = command(
 
 export const evaluateShaReadonly = command(
   {
-    ...readonlyCallRow,
+    ...readonlyCallSpec,
     name: 'evalsha_ro',
     summary: 'Runs a cached read-only Lua script by its SHA1.',
     syntax: EVALSHA_SYNTAX,

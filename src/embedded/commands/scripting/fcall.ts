@@ -6,12 +6,12 @@ import type { ScriptMode } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import {
-  callRow,
+  callSpec,
   keysWithNotes,
   parseScriptArguments,
   READ_ONLY,
   READ_WRITE,
-  readonlyCallRow,
+  readonlyCallSpec,
   readonlyKeysWithNotes,
   runnerOf,
 } from './call.ts';
@@ -19,7 +19,7 @@ import {
 const NOT_FOUND = new ErrorReply('ERR Function not found');
 const BAD_COUNT = new ErrorReply('ERR Bad number of keys provided');
 
-const row = {
+const baseSpec = {
   since: '7.0.0',
   complexity: 'Depends on the function',
   syntax: 'function numkeys [key ...] [arg ...]',
@@ -27,27 +27,27 @@ const row = {
 
 export const fcall = command(
   {
-    ...callRow,
-    ...row,
+    ...callSpec,
+    ...baseSpec,
     name: 'fcall',
     summary: 'Calls a function from a loaded library.',
     keys: keysWithNotes,
   },
-  (ctx, argv) => call(ctx, argv, READ_WRITE),
+  (ctx, argv) => callFunction(ctx, argv, READ_WRITE),
 );
 
 export const fcallReadonly = command(
   {
-    ...readonlyCallRow,
-    ...row,
+    ...readonlyCallSpec,
+    ...baseSpec,
     name: 'fcall_ro',
     summary: 'Calls a read-only function.',
     keys: readonlyKeysWithNotes,
   },
-  (ctx, argv) => call(ctx, argv, READ_ONLY),
+  (ctx, argv) => callFunction(ctx, argv, READ_ONLY),
 );
 
-function call(ctx: Context, argv: Argv<-3>, mode: ScriptMode): Outcome {
+function callFunction(ctx: Context, argv: Argv<-3>, mode: ScriptMode): Outcome {
   const { functions } = runnerOf(ctx);
   if (!functions.has(argv[1])) throw NOT_FOUND;
   return functions.call(argv[1], parseScriptArguments(argv, BAD_COUNT), mode);

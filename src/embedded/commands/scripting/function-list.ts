@@ -9,7 +9,7 @@ import type { RunningScript } from '../../core/command/outcome.ts';
 import type { FunctionInfo, LibraryInfo } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { errorReply, functionsOf, row } from './function-row.ts';
+import { baseSpec, errorReply, functionRunnerOf } from './function-row.ts';
 
 const NO_PATTERN = new ErrorReply('ERR library name argument was not given');
 
@@ -18,7 +18,7 @@ const ENGINE = bytes('LUA');
 
 export const list = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'list',
     summary: 'Lists the libraries and their functions.',
     complexity: 'O(n) where n is the number of functions',
@@ -29,7 +29,7 @@ export const list = command(
   (ctx, argv) => {
     const { pattern, withCode } = readListOptions(argv.slice(2));
     const matches = pattern === undefined ? () => true : compileGlob(pattern, { nocase: true });
-    return [...functionsOf(ctx).libraries()]
+    return [...functionRunnerOf(ctx).libraries()]
       .filter(({ name }) => matches(name))
       .map((library) => describeLibrary(library, withCode));
   },
@@ -74,7 +74,7 @@ function describeRunning({ server }: Context, { name, startedMs }: RunningScript
 
 export const stats = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'stats',
     summary: 'Returns the running function, and the number of libraries and functions.',
     arity: 2,
@@ -85,7 +85,7 @@ export const stats = command(
   (ctx) => {
     const { script, busyReply } = ctx.server.executor.slices;
     if (script?.kind === 'script') throw busyReply;
-    const libraries = [...functionsOf(ctx).libraries()];
+    const libraries = [...functionRunnerOf(ctx).libraries()];
     const functions = libraries.reduce((sum, library) => sum + library.functions.length, 0);
     const counts = [bytes('libraries_count'), libraries.length, bytes('functions_count'), functions];
     const engines = new MapReply([ENGINE, new MapReply(counts)]);

@@ -6,7 +6,7 @@ import type { FunctionRunner } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { runnerOf } from './call.ts';
 
-export const row = {
+export const baseSpec = {
   group: 'scripting',
   since: '7.0.0',
   complexity: 'O(1)',
@@ -14,14 +14,14 @@ export const row = {
   acl: 'slow scripting',
 } as const satisfies Partial<CommandSpec>;
 
-export const writeRow = {
-  ...row,
+export const writeSpec = {
+  ...baseSpec,
   flags: 'write noscript',
   acl: 'write slow scripting',
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
 } as const satisfies Partial<CommandSpec>;
 
-export function functionsOf(ctx: Context): FunctionRunner {
+export function functionRunnerOf(ctx: Context): FunctionRunner {
   return runnerOf(ctx).functions;
 }
 

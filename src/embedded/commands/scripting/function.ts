@@ -1,22 +1,22 @@
 /** FUNCTION: loads, removes, dumps and restores libraries of functions. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { tooManyArguments, untilNul } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { functionHelp } from './function-help.ts';
 import { list, stats } from './function-list.ts';
-import { errorReply, functionsOf, row, writeRow } from './function-row.ts';
+import { baseSpec, errorReply, functionRunnerOf, writeSpec } from './function-row.ts';
 
 const NOT_FOUND = new ErrorReply('ERR Library not found');
-const FLUSH_OPTIONS = new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
-const RESTORE_OPTIONS = new ErrorReply(
+const INVALID_FLUSH_OPTION = new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
+const INVALID_RESTORE_POLICY = new ErrorReply(
   'ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.',
 );
 
 const load = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'load',
     summary: 'Loads a library by running its source, which registers its functions.',
     complexity: 'O(1), not counting compilation',
@@ -28,7 +28,7 @@ const load = command(
     const options = argv.slice(2, -1);
     const unknown = options.find((option) => !isKeyword(option, 'REPLACE'));
     if (unknown !== undefined) throw errorReply(`Unknown option given: ${untilNul(unknown)}`);
-    const name = functionsOf(ctx).load(argv.at(-1) as ByteString, { replace: options.length > 0 });
+    const name = functionRunnerOf(ctx).load(argv.at(-1) as ByteString, { replace: options.length > 0 });
     ctx.dirty++;
     return name;
   },
@@ -36,14 +36,14 @@ const load = command(
 
 const remove = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'delete',
     summary: 'Removes a library and its functions.',
     arity: 3,
     syntax: 'library-name',
   },
   (ctx, argv) => {
-    if (!functionsOf(ctx).delete(argv[2])) throw NOT_FOUND;
+    if (!functionRunnerOf(ctx).delete(argv[2])) throw NOT_FOUND;
     ctx.dirty++;
     return OK;
   },
@@ -51,7 +51,7 @@ const remove = command(
 
 const flush = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'flush',
     summary: 'Removes every library.',
     complexity: 'O(n) where n is the number of functions',
@@ -59,9 +59,10 @@ const flush = command(
     syntax: '[async(ASYNC|SYNC)]',
   },
   (ctx, argv) => {
-    if (argv.length > 3) throw tooManyArguments('function', argv[1]);
-    if (argv.length === 3 && !isKeyword(argv[2], 'SYNC') && !isKeyword(argv[2], 'ASYNC')) throw FLUSH_OPTIONS;
-    functionsOf(ctx).flush();
+    if (argv.length > 3) throw subcommandSyntaxError('function', argv[1]);
+    if (argv.length === 3 && !isKeyword(argv[2], 'SYNC') && !isKeyword(argv[2], 'ASYNC'))
+      throw INVALID_FLUSH_OPTION;
+    functionRunnerOf(ctx).flush();
     ctx.dirty++;
     return OK;
   },
@@ -69,21 +70,21 @@ const flush = command(
 
 const dump = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'dump',
     summary: 'Serialises all libraries into a payload for FUNCTION RESTORE.',
     complexity: 'O(n) where n is the number of functions',
     arity: 2,
     syntax: '',
   },
-  (ctx) => functionsOf(ctx).dump(),
+  (ctx) => functionRunnerOf(ctx).dump(),
 );
 
 const POLICIES = { APPEND: 'append', REPLACE: 'replace', FLUSH: 'flush' } as const;
 
 const restore = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'restore',
     summary: 'Loads the libraries in a FUNCTION DUMP payload.',
     complexity: 'O(n) where n is the number of functions in the payload',
@@ -92,22 +93,22 @@ const restore = command(
     syntax: 'serialized-value [policy(FLUSH|APPEND|REPLACE)]',
   },
   (ctx, argv) => {
-    if (argv.length > 4) throw tooManyArguments('function', argv[1]);
-    const policy = argv[3] === undefined ? 'append' : policyNamed(argv[3]);
-    functionsOf(ctx).restore(argv[2], policy);
+    if (argv.length > 4) throw subcommandSyntaxError('function', argv[1]);
+    const policy = argv[3] === undefined ? 'append' : parseRestorePolicy(argv[3]);
+    functionRunnerOf(ctx).restore(argv[2], policy);
     ctx.dirty++;
     return OK;
   },
 );
 
-function policyNamed(arg: ByteString): 'append' | 'replace' | 'flush' {
+function parseRestorePolicy(arg: ByteString): 'append' | 'replace' | 'flush' {
   for (const [name, policy] of Object.entries(POLICIES)) if (isKeyword(arg, name)) return policy;
-  throw RESTORE_OPTIONS;
+  throw INVALID_RESTORE_POLICY;
 }
 
 const kill = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'kill',
     summary: 'Stops the running function, unless it has already written data.',
     arity: 2,
@@ -118,8 +119,8 @@ const kill = command(
   ({ server }) => server.executor.slices.kill('function'),
 );
 
-export const functionContainer = container({
-  ...row,
+export const functionContainer = containerCommand({
+  ...baseSpec,
   name: 'function',
   summary: 'Manages function libraries.',
   complexity: 'Depends on the subcommand',

@@ -1,15 +1,15 @@
 /** The SCRIPT command, which manages the script cache. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { tooManyArguments } from '../../../base/error-reply.ts';
+import { subcommandSyntaxError } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 
-const FLUSH_OPTIONS = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
-const DEBUG_OPTIONS = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
+const INVALID_FLUSH_OPTION = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
+const INVALID_DEBUG_MODE = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
 const IN_PIPELINE = new ErrorReply('ERR SCRIPT DEBUG must be called outside a pipeline');
 /**
  * The error for SCRIPT DEBUG from a synchronous in-process caller, which couldn't send debugger commands while the
@@ -20,7 +20,7 @@ const DEBUG_NEEDS_CONNECTION = new ErrorReply(
 );
 const DEBUG_MODES: Readonly<Record<string, 'copy' | 'sync' | 'no'>> = { YES: 'copy', SYNC: 'sync', NO: 'no' };
 
-const row = {
+const baseSpec = {
   group: 'scripting',
   since: '2.6.0',
   complexity: 'O(1)',
@@ -28,17 +28,17 @@ const row = {
   acl: 'slow scripting',
 } as const satisfies Partial<CommandSpec>;
 
-const EVERY_NODE = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
+const ALL_NODES_TIPS = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
 
 const load = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'load',
     summary: 'Compiles a script into the cache and returns its SHA1.',
     complexity: 'O(n) where n is the length of the script',
     arity: 3,
     flags: 'noscript stale',
-    tips: EVERY_NODE,
+    tips: ALL_NODES_TIPS,
     syntax: 'script',
   },
   (ctx, argv) => ctx.server.scripts.get()?.load(argv[2]) ?? null,
@@ -46,7 +46,7 @@ const load = command(
 
 const exists = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'exists',
     summary: 'Checks which SHA1s are in the script cache.',
     complexity: 'O(n) where n is the number of SHA1s',
@@ -59,12 +59,12 @@ const exists = command(
 
 const flush = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'flush',
     summary: 'Empties the script cache.',
     complexity: 'O(n) where n is the number of scripts',
     arity: -2,
-    tips: EVERY_NODE,
+    tips: ALL_NODES_TIPS,
     syntax: '[async(ASYNC|SYNC) +6.2.0]',
   },
   (ctx, argv) => {
@@ -73,7 +73,7 @@ const flush = command(
       argv.length > 3 ||
       (option !== undefined && !isKeyword(option, 'SYNC') && !isKeyword(option, 'ASYNC'))
     )
-      throw FLUSH_OPTIONS;
+      throw INVALID_FLUSH_OPTION;
     ctx.server.scripts.used?.flush();
     return OK;
   },
@@ -81,7 +81,7 @@ const flush = command(
 
 const kill = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'kill',
     summary: 'Stops the running script, unless it has already written data.',
     arity: 2,
@@ -94,7 +94,7 @@ const kill = command(
 
 const debug = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'debug',
     summary: 'Sets the debug mode for the scripts that this connection runs next.',
     since: '3.2.0',
@@ -105,12 +105,12 @@ const debug = command(
     const client = ctx.session;
     // Only Valkey 9 accepts an extra argument, the name of the scripting engine.
     const [engine, ...others] = argv.slice(3) as readonly ByteString[];
-    if (others.length > 0) throw tooManyArguments('script', argv[1]);
+    if (others.length > 0) throw subcommandSyntaxError('script', argv[1]);
     if (engine !== undefined && !isKeyword(engine, 'LUA'))
       throw new ErrorReply(`ERR No scripting engine found with name '${engine}' to enable debug`);
     if (ctx.inTransaction || client.peer.describe().hasReplies === true) throw IN_PIPELINE;
     const mode = DEBUG_MODES[argv[2].toUpperCase()];
-    if (mode === undefined) throw DEBUG_OPTIONS;
+    if (mode === undefined) throw INVALID_DEBUG_MODE;
     if (mode !== 'no' && !client.terms.maySuspend) throw DEBUG_NEEDS_CONNECTION;
     client.debugging = mode === 'no' ? undefined : mode;
     return OK;
@@ -121,7 +121,7 @@ const NOT_CACHED = new ErrorReply('NOSCRIPT No matching script.');
 
 const show = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'show',
     summary: 'Returns the source of a script in the cache.',
     since: '',
@@ -151,8 +151,8 @@ const help = helpCommand('SCRIPT', { group: 'scripting', acl: 'slow scripting', 
   '    Show the source of a script in the cache.',
 ]);
 
-export const script = container({
-  ...row,
+export const script = containerCommand({
+  ...baseSpec,
   name: 'script',
   summary: 'Manages the script cache.',
   complexity: 'Depends on the subcommand',

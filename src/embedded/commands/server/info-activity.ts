@@ -5,22 +5,22 @@ import { infoWithoutReplication } from '../../core/port/replication-info.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Fields } from './newer-info.ts';
 
-export function persistence({ server }: Context): Fields {
+export function persistenceFields({ server }: Context): Fields {
   return server.persistence.get()?.facts() ?? {};
 }
 
-export function replication({ server }: Context): Fields {
+export function replicationFields({ server }: Context): Fields {
   return server.replication.used?.facts() ?? infoWithoutReplication(server);
 }
 
 /** `process.threadCpuUsage` is missing in Node 20, where the main thread's CPU time can't be measured separately. */
-interface NewerProcess {
+interface ProcessWithThreadCpu {
   readonly threadCpuUsage?: typeof process.cpuUsage;
 }
 
-export function cpu(): Fields {
+export function cpuFields(): Fields {
   const { user, system } = process.cpuUsage();
-  const thread = (process as NewerProcess).threadCpuUsage?.() ?? { user, system };
+  const thread = (process as ProcessWithThreadCpu).threadCpuUsage?.() ?? { user, system };
   return {
     used_cpu_sys: (system / 1e6).toFixed(6),
     used_cpu_user: (user / 1e6).toFixed(6),
@@ -31,7 +31,7 @@ export function cpu(): Fields {
   };
 }
 
-export function commandstats({ server }: Context): Fields {
+export function commandStatsFields({ server }: Context): Fields {
   const fields: Record<string, string> = {};
   for (const command of server.commands.categories.all) {
     const calls = server.stats.calls[command.id] ?? 0;
@@ -45,7 +45,7 @@ export function commandstats({ server }: Context): Fields {
   return fields;
 }
 
-export function errorstats({ server }: Context): Fields {
+export function errorStatsFields({ server }: Context): Fields {
   const fields: Record<string, string> = {};
   for (const [code, count] of server.stats.errorsByCode.entries())
     fields[`errorstat_${code.replace(/[#:\r\n]/g, '_')}`] = `count=${count}`;
@@ -53,7 +53,7 @@ export function errorstats({ server }: Context): Fields {
 }
 
 /** Each command's latency in µs, at the percentiles set by `latency-tracking-info-percentiles`. */
-export function latencystats({ server }: Context): Fields {
+export function latencyStatsFields({ server }: Context): Fields {
   const percentiles = server.config['latency-tracking-info-percentiles']
     .split(' ')
     .filter((each) => each !== '');

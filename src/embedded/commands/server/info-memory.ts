@@ -9,28 +9,28 @@ import type { Server } from '../../core/run/server.ts';
 import type { Fields } from './newer-info.ts';
 
 /** Memory used by the Lua VMs. Always 0, because it is part of the JS heap and cannot be measured separately. */
-const VM_BYTES = 0;
+const LUA_VM_BYTES = 0;
 
-export function memory({ server }: Context): readonly Fields[] {
+export function memoryFields({ server }: Context): readonly Fields[] {
   const usage = memoryUsage(server);
   const { rss, heapUsed, heapTotal, external, machine } = processMemory(server);
   const active = heapTotal + external;
-  const heap: Heap = {
+  const heap: ProcessMemoryBytes = {
     allocated: heapUsed + external,
     active,
     resident: Math.min(rss, active),
     rss,
-    machine,
+    systemTotal: machine,
   };
   return [
     usedMemoryFields(usage, heap),
-    scripts(server),
+    scriptMemoryFields(server),
     {
       maxmemory: server.config.maxmemory,
       maxmemory_human: bytesToHuman(server.config.maxmemory),
       maxmemory_policy: server.config['maxmemory-policy'],
     },
-    fragmentation(usage, heap),
+    fragmentationFields(usage, heap),
     {
       mem_not_counted_for_evict: 0,
       mem_replication_backlog: server.replication.used?.facts().repl_backlog_histlen ?? 0,
@@ -47,19 +47,19 @@ export function memory({ server }: Context): readonly Fields[] {
   ];
 }
 
-interface Heap {
+interface ProcessMemoryBytes {
   readonly allocated: number;
   readonly active: number;
   readonly resident: number;
   /** The resident set size of the process. */
   readonly rss: number;
   /** Total system memory. */
-  readonly machine: number;
+  readonly systemTotal: number;
 }
 
 function usedMemoryFields(
-  { totalBytes, peakBytes, startBytes, datasetBytes }: MemoryUsage,
-  heap: Heap,
+  { totalBytes, peakBytes, startupBytes, datasetBytes }: MemoryUsage,
+  heap: ProcessMemoryBytes,
 ): Fields {
   return {
     used_memory: totalBytes,
@@ -70,39 +70,42 @@ function usedMemoryFields(
     used_memory_peak_human: bytesToHuman(peakBytes),
     used_memory_peak_perc: percent(totalBytes, peakBytes),
     used_memory_overhead: totalBytes - datasetBytes,
-    used_memory_startup: startBytes,
+    used_memory_startup: startupBytes,
     used_memory_dataset: datasetBytes,
-    used_memory_dataset_perc: percent(datasetBytes, totalBytes - startBytes),
+    used_memory_dataset_perc: percent(datasetBytes, totalBytes - startupBytes),
     allocator_allocated: heap.allocated,
     allocator_active: heap.active,
     allocator_resident: heap.resident,
-    total_system_memory: heap.machine,
-    total_system_memory_human: bytesToHuman(heap.machine),
+    total_system_memory: heap.systemTotal,
+    total_system_memory_human: bytesToHuman(heap.systemTotal),
   };
 }
 
-function scripts({ scripts: { used: runner } }: Server): Fields {
+function scriptMemoryFields({ scripts: { used: runner } }: Server): Fields {
   const { count, sourceBytes } = runner?.usage() ?? { count: 0, sourceBytes: 0 };
   const functions = runner?.functions.usage() ?? { count: 0, libraries: 0, bytes: 0 };
   const sources = sourceBytes + functions.bytes;
   return {
-    used_memory_lua: VM_BYTES,
-    used_memory_vm_eval: VM_BYTES,
-    used_memory_lua_human: bytesToHuman(VM_BYTES),
+    used_memory_lua: LUA_VM_BYTES,
+    used_memory_vm_eval: LUA_VM_BYTES,
+    used_memory_lua_human: bytesToHuman(LUA_VM_BYTES),
     used_memory_scripts_eval: sourceBytes,
     number_of_cached_scripts: count,
     number_of_functions: functions.count,
     number_of_libraries: functions.libraries,
-    used_memory_vm_functions: VM_BYTES,
-    used_memory_vm_total: VM_BYTES,
-    used_memory_vm_total_human: bytesToHuman(VM_BYTES),
+    used_memory_vm_functions: LUA_VM_BYTES,
+    used_memory_vm_total: LUA_VM_BYTES,
+    used_memory_vm_total_human: bytesToHuman(LUA_VM_BYTES),
     used_memory_functions: functions.bytes,
     used_memory_scripts: sources,
     used_memory_scripts_human: bytesToHuman(sources),
   };
 }
 
-function fragmentation({ totalBytes }: MemoryUsage, { allocated, active, resident, rss }: Heap): Fields {
+function fragmentationFields(
+  { totalBytes }: MemoryUsage,
+  { allocated, active, resident, rss }: ProcessMemoryBytes,
+): Fields {
   return {
     allocator_frag_ratio: (active / allocated).toFixed(2),
     allocator_frag_bytes: active - allocated,

@@ -10,12 +10,12 @@ import type { Fields } from './newer-info.ts';
 /** Number of keys with a TTL that are sampled for avg_ttl. */
 const TTL_SAMPLES = 1000;
 
-export function server({ server }: Context): readonly Fields[] {
+export function serverFields({ server }: Context): readonly Fields[] {
   const isValkey = server.compat.product === 'valkey';
   const mode = server.cluster === undefined ? 'standalone' : 'cluster';
   const uptime = Math.floor((server.keyspace.nowMs() - server.identity.startedAtMs) / 1000);
   return [
-    versions(server),
+    versionFields(server),
     { redis_git_sha1: '00000000', redis_git_dirty: 0, redis_build_id: 'tidelock' },
     isValkey ? { server_mode: mode } : { redis_mode: mode },
     {
@@ -48,7 +48,7 @@ export function server({ server }: Context): readonly Fields[] {
   ];
 }
 
-function versions({ compat }: Server): Fields {
+function versionFields({ compat }: Server): Fields {
   const { product, version, redisVersion } = compat;
   if (product === 'redis') return { redis_version: version };
   return {
@@ -59,7 +59,7 @@ function versions({ compat }: Server): Fields {
   };
 }
 
-export function clients({ server }: Context): Fields {
+export function clientFields({ server }: Context): Fields {
   let inputBytes = 0;
   let outputBytes = 0;
   let blocked = server.waiting.size;
@@ -81,7 +81,7 @@ export function clients({ server }: Context): Fields {
   };
 }
 
-export function keyspace({ server }: Context): Fields {
+export function keyspaceFields({ server }: Context): Fields {
   const fields: Record<string, string> = {};
   for (const db of server.keyspace.databases) {
     if (db.size === 0) continue;
@@ -98,6 +98,6 @@ export function keyspace({ server }: Context): Fields {
 function countExpiringHashes({ fieldExpiry }: Server, db: Database): number {
   return fieldExpiry.candidatesIn(db).filter((key) => {
     const value = db.glance(key);
-    return typeof value === 'object' && value.type === 'hash' && (value as HashValue).expires;
+    return typeof value === 'object' && value.type === 'hash' && (value as HashValue).hasFieldTtls;
   }).length;
 }

@@ -3,11 +3,17 @@ import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Fields } from './newer-info.ts';
 
-export function stats({ server }: Context): readonly Fields[] {
-  return [traffic(server), ...keys(server), messages(server), alwaysZeroFields(server), clients(server)];
+export function statsFields({ server }: Context): readonly Fields[] {
+  return [
+    trafficFields(server),
+    ...keyStatsFields(server),
+    pubsubFields(server),
+    alwaysZeroFields(server),
+    clientStatsFields(server),
+  ];
 }
 
-function traffic({ stats: counters }: Server): Fields {
+function trafficFields({ stats: counters }: Server): Fields {
   return {
     total_connections_received: counters.connectionsReceived,
     total_commands_processed: counters.commandsProcessed,
@@ -16,10 +22,10 @@ function traffic({ stats: counters }: Server): Fields {
     total_net_output_bytes: counters.outputBytes,
     total_net_repl_input_bytes: counters.masterBytes,
     total_net_repl_output_bytes: counters.replicaBytes,
-    instantaneous_input_kbps: kilobytes(counters.rates.inputBytes),
-    instantaneous_output_kbps: kilobytes(counters.rates.outputBytes),
-    instantaneous_input_repl_kbps: kilobytes(counters.rates.masterBytes),
-    instantaneous_output_repl_kbps: kilobytes(counters.rates.replicaBytes),
+    instantaneous_input_kbps: formatKilobytes(counters.rates.inputBytes),
+    instantaneous_output_kbps: formatKilobytes(counters.rates.outputBytes),
+    instantaneous_input_repl_kbps: formatKilobytes(counters.rates.masterBytes),
+    instantaneous_output_repl_kbps: formatKilobytes(counters.rates.replicaBytes),
     rejected_connections: counters.rejectedConnections,
     sync_full: counters.fullSyncs,
     sync_partial_ok: counters.partialSyncs,
@@ -27,11 +33,11 @@ function traffic({ stats: counters }: Server): Fields {
   };
 }
 
-function kilobytes(bytes: number): string {
+function formatKilobytes(bytes: number): string {
   return (bytes / 1024).toFixed(2);
 }
 
-function keys(server: Server): readonly Fields[] {
+function keyStatsFields(server: Server): readonly Fields[] {
   const { stats: counters } = server;
   return [
     {
@@ -42,7 +48,7 @@ function keys(server: Server): readonly Fields[] {
       evicted_keys: counters.evictedKeys,
       evicted_clients: counters.evictedClients,
     },
-    evictedScripts(server),
+    evictedScriptFields(server),
     {
       total_eviction_exceeded_time: 0,
       current_eviction_exceeded_time: 0,
@@ -53,12 +59,12 @@ function keys(server: Server): readonly Fields[] {
 }
 
 /** Only the server versions that evict cached scripts report this field. */
-function evictedScripts({ compat, scripts: { used: usedScripts } }: Server): Fields {
+function evictedScriptFields({ compat, scripts: { used: usedScripts } }: Server): Fields {
   if (compat.keptEvalScripts === Number.POSITIVE_INFINITY) return {};
-  return { evicted_scripts: usedScripts?.usage().evicted ?? 0 };
+  return { evicted_scripts: usedScripts?.usage().evictedCount ?? 0 };
 }
 
-function messages({ pubsub }: Server): Fields {
+function pubsubFields({ pubsub }: Server): Fields {
   return {
     pubsub_channels: pubsub.channelNames().length,
     pubsub_patterns: pubsub.patternCount,
@@ -85,7 +91,7 @@ function alwaysZeroFields({ expiry }: Server): Fields {
   };
 }
 
-function clients({ stats: counters, tracking }: Server): Fields {
+function clientStatsFields({ stats: counters, tracking }: Server): Fields {
   const { keys: tracked, items, prefixes } = tracking.counts;
   return {
     tracking_total_keys: tracked,

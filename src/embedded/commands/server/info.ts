@@ -7,30 +7,37 @@ import { Verbatim } from '../../../base/reply.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Server } from '../../core/run/server.ts';
-import { commandstats, cpu, errorstats, latencystats, persistence, replication } from './info-activity.ts';
-import { memory } from './info-memory.ts';
-import { clients, keyspace, server } from './info-section.ts';
-import { stats } from './info-stats.ts';
-import { newerSections, type Section } from './newer-info.ts';
+import {
+  commandStatsFields,
+  cpuFields,
+  errorStatsFields,
+  latencyStatsFields,
+  persistenceFields,
+  replicationFields,
+} from './info-activity.ts';
+import { memoryFields } from './info-memory.ts';
+import { clientFields, keyspaceFields, serverFields } from './info-section.ts';
+import { statsFields } from './info-stats.ts';
+import { type Section, sectionsForVersion } from './newer-info.ts';
 
 const SECTIONS: Readonly<Record<string, Section>> = {
-  server: { title: 'Server', inDefault: true, fields: server },
-  clients: { title: 'Clients', inDefault: true, fields: (ctx) => [clients(ctx)] },
-  memory: { title: 'Memory', inDefault: true, fields: memory },
-  persistence: { title: 'Persistence', inDefault: true, fields: (ctx) => [persistence(ctx)] },
-  stats: { title: 'Stats', inDefault: true, fields: stats },
-  replication: { title: 'Replication', inDefault: true, fields: (ctx) => [replication(ctx)] },
-  cpu: { title: 'CPU', inDefault: true, fields: () => [cpu()] },
-  modules: { title: 'Modules', inDefault: true, fields: () => [] },
-  commandstats: { title: 'Commandstats', inDefault: false, fields: (ctx) => [commandstats(ctx)] },
-  errorstats: { title: 'Errorstats', inDefault: true, fields: (ctx) => [errorstats(ctx)] },
-  latencystats: { title: 'Latencystats', inDefault: false, fields: (ctx) => [latencystats(ctx)] },
+  server: { title: 'Server', isDefault: true, fields: serverFields },
+  clients: { title: 'Clients', isDefault: true, fields: (ctx) => [clientFields(ctx)] },
+  memory: { title: 'Memory', isDefault: true, fields: memoryFields },
+  persistence: { title: 'Persistence', isDefault: true, fields: (ctx) => [persistenceFields(ctx)] },
+  stats: { title: 'Stats', isDefault: true, fields: statsFields },
+  replication: { title: 'Replication', isDefault: true, fields: (ctx) => [replicationFields(ctx)] },
+  cpu: { title: 'CPU', isDefault: true, fields: () => [cpuFields()] },
+  modules: { title: 'Modules', isDefault: true, fields: () => [] },
+  commandstats: { title: 'Commandstats', isDefault: false, fields: (ctx) => [commandStatsFields(ctx)] },
+  errorstats: { title: 'Errorstats', isDefault: true, fields: (ctx) => [errorStatsFields(ctx)] },
+  latencystats: { title: 'Latencystats', isDefault: false, fields: (ctx) => [latencyStatsFields(ctx)] },
   cluster: {
     title: 'Cluster',
-    inDefault: true,
+    isDefault: true,
     fields: ({ server }) => [{ cluster_enabled: server.cluster === undefined ? 0 : 1 }],
   },
-  keyspace: { title: 'Keyspace', inDefault: true, fields: (ctx) => [keyspace(ctx)] },
+  keyspace: { title: 'Keyspace', isDefault: true, fields: (ctx) => [keyspaceFields(ctx)] },
 };
 
 export const info = command(
@@ -47,18 +54,20 @@ export const info = command(
     syntax: '[section ...]',
     history: ['7.0.0 Accepts multiple sections.'],
   },
-  (ctx, argv) => new Verbatim(render(ctx, wantedSections(ctx.server, argv.slice(1)))),
+  (ctx, argv) => new Verbatim(render(ctx, requestedSections(ctx.server, argv.slice(1)))),
 );
 
-function wantedSections(server: Server, args: readonly ByteString[]): readonly Section[] {
+function requestedSections(server: Server, args: readonly ByteString[]): readonly Section[] {
   const wanted = new Set(args.map((arg) => arg.toLowerCase()));
   const everything = wanted.has('all') || wanted.has('everything');
   const defaults = wanted.size === 0 || wanted.has('default');
-  const sections = server.compat.server === 'redis-7.0' ? SECTIONS : newerSections(server, SECTIONS);
+  const sections = server.compat.server === 'redis-7.0' ? SECTIONS : sectionsForVersion(server, SECTIONS);
   return Object.entries(sections)
-    .filter(([name, section]) => everything || wanted.has(name) || (defaults && section.inDefault))
+    .filter(([name, section]) => everything || wanted.has(name) || (defaults && section.isDefault))
     .map(([name, section]) =>
-      section.ifNamed && wanted.has(name) ? { ...section, fields: section.ifNamed } : section,
+      section.fieldsIfRequestedByName && wanted.has(name)
+        ? { ...section, fields: section.fieldsIfRequestedByName }
+        : section,
     );
 }
 

@@ -6,7 +6,7 @@ import type { Context } from '../../core/run/context.ts';
 import { isString, stringLength } from '../../keyspace/value/string.ts';
 import { elementCount, type TypeName, typeOf } from '../../keyspace/value/value.ts';
 
-const HISTOGRAMS: ReadonlyMap<TypeName, string> = new Map([
+const HISTOGRAM_NAMES_BY_TYPE: ReadonlyMap<TypeName, string> = new Map([
   ['string', 'strings_sizes'],
   ['list', 'lists_items'],
   ['set', 'sets_items'],
@@ -14,10 +14,12 @@ const HISTOGRAMS: ReadonlyMap<TypeName, string> = new Map([
   ['hash', 'hashes_items'],
 ]);
 
-export function keySizes({ keyspace }: Context): Record<string, string> {
+export function keySizeFields({ keyspace }: Context): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const db of keyspace.databases) {
-    const counts = new Map([...HISTOGRAMS.keys()].map((type): [TypeName, number[]] => [type, []]));
+    const counts = new Map(
+      [...HISTOGRAM_NAMES_BY_TYPE.keys()].map((type): [TypeName, number[]] => [type, []]),
+    );
     for (let slot = 0; slot < db.size; slot++) {
       const { value } = db.keyInSlot(slot);
       const bins = counts.get(typeOf(value));
@@ -27,14 +29,14 @@ export function keySizes({ keyspace }: Context): Record<string, string> {
     }
     for (const [type, bins] of counts)
       if (bins.length > 0)
-        fields[`db${db.index}_distrib_${HISTOGRAMS.get(type)}`] = bins
-          .flatMap((count, bin) => `${labelOf(bin)}=${count}`)
+        fields[`db${db.index}_distrib_${HISTOGRAM_NAMES_BY_TYPE.get(type)}`] = bins
+          .flatMap((count, bin) => `${binLabel(bin)}=${count}`)
           .join(',');
   }
   return fields;
 }
 
 /** Returns the smallest size in a bin: 0, 1, 2, 4 … 512, 1K, 2K and so on. */
-function labelOf(bin: number): string {
+function binLabel(bin: number): string {
   return bin === 0 ? '0' : `${2 ** ((bin - 1) % 10)}${['', 'K', 'M', 'G'][Math.floor((bin - 1) / 10)]}`;
 }

@@ -8,11 +8,11 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Database } from '../../keyspace/database.ts';
 
-const row = { group: 'server', since: '1.0.0' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'server', since: '1.0.0' } as const satisfies Partial<CommandSpec>;
 
 export const time = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'time',
     summary: 'Returns the server time as Unix seconds and microseconds.',
     since: '2.6.0',
@@ -25,14 +25,14 @@ export const time = command(
     reply: '[string string]',
   },
   (ctx) => {
-    const micros = microsOf(ctx);
+    const micros = nowMicros(ctx);
     const seconds = Math.floor(micros / 1e6);
     // Avoid `%`: for numbers this large, V8 calls a slow C function.
     return [bytes(String(seconds)), bytes(String((micros - seconds * 1e6) | 0))];
   },
 );
 
-function microsOf(ctx: Context): number {
+function nowMicros(ctx: Context): number {
   const { world, compat } = ctx;
   if (!compat.freezesTime || !(ctx.inScript || ctx.inTransaction)) return world.nowMicros();
   ctx.frozenMicros ??= world.nowMicros();
@@ -41,7 +41,7 @@ function microsOf(ctx: Context): number {
 
 export const dbsize = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'dbsize',
     summary: 'Counts the keys in the selected database.',
     complexity: 'O(1)',
@@ -55,8 +55,8 @@ export const dbsize = command(
   ({ db }) => db.size,
 );
 
-const flushRow = {
-  ...row,
+const flushSpec = {
+  ...baseSpec,
   complexity: 'O(n) where n is the number of keys',
   arity: -1,
   flags: 'write',
@@ -66,7 +66,7 @@ const flushRow = {
 } as const satisfies Partial<CommandSpec>;
 
 export const flushall = command(
-  { ...flushRow, name: 'flushall', summary: 'Deletes all keys in all databases.', reply: 'OK' },
+  { ...flushSpec, name: 'flushall', summary: 'Deletes all keys in all databases.', reply: 'OK' },
   (ctx, argv) => {
     const reply = flush(ctx, argv, ctx.keyspace.databases);
     const { persistence, stats, config } = ctx.server;
@@ -80,7 +80,7 @@ export const flushall = command(
 );
 
 export const flushdb = command(
-  { ...flushRow, name: 'flushdb', summary: 'Deletes all keys in the selected database.', reply: 'OK' },
+  { ...flushSpec, name: 'flushdb', summary: 'Deletes all keys in the selected database.', reply: 'OK' },
   (ctx, argv) => flush(ctx, argv, [ctx.db]),
 );
 
@@ -104,7 +104,7 @@ const INVALID_SECOND = new ErrorReply('ERR invalid second DB index');
 
 export const swapdb = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'swapdb',
     summary: 'Exchanges the contents of two databases.',
     since: '4.0.0',

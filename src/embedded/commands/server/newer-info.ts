@@ -1,8 +1,8 @@
 /** The INFO sections and fields that were added after Redis 7.0. */
-import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
+import { isReleaseInRange, NEVER, releaseOf, type SinceVersions } from '../../compat/release.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
-import { keySizes } from './key-sizes.ts';
+import { keySizeFields } from './key-sizes.ts';
 
 type Value = string | number;
 
@@ -12,28 +12,28 @@ export type Fields = Readonly<Record<string, Value>>;
 /** A section of INFO. */
 export interface Section {
   readonly title: string;
-  readonly inDefault: boolean;
+  readonly isDefault: boolean;
   /** Returns the section's fields as a list of groups. Merging the groups into one object would be ten times slower. */
   readonly fields: (ctx: Context) => readonly Fields[];
   /** Replaces `fields` if the client asks for the section by name. For fields that are expensive to compute. */
-  readonly ifNamed?: Section['fields'];
+  readonly fieldsIfRequestedByName?: Section['fields'];
 }
 
-const REDIS_7_2: Since = ['7.2', '7.2'];
-const REDIS_7_4: Since = ['7.4', '8.0'];
-const REDIS_7_4_ONLY: Since = ['7.4', NEVER];
-const REDIS_8: Since = ['8.0', NEVER];
-const REDIS_8_8: Since = ['8.8', NEVER];
-const VALKEY_8: Since = [NEVER, '8.0'];
-const VALKEY_9: Since = [NEVER, '9.0'];
+const REDIS_7_2: SinceVersions = ['7.2', '7.2'];
+const REDIS_7_4: SinceVersions = ['7.4', '8.0'];
+const REDIS_7_4_ONLY: SinceVersions = ['7.4', NEVER];
+const REDIS_8: SinceVersions = ['8.0', NEVER];
+const REDIS_8_8: SinceVersions = ['8.8', NEVER];
+const VALKEY_8: SinceVersions = [NEVER, '8.0'];
+const VALKEY_9: SinceVersions = [NEVER, '9.0'];
 
 /**
  * Fields to insert into an INFO section, ahead of the existing field named by `before`, or at the end of the section if
  * `before` is empty. `names` is space-separated.
  */
-type Addition = readonly [section: string, before: string, since: Since, names: string];
+type AddedFields = readonly [section: string, before: string, since: SinceVersions, names: string];
 
-const ADDITIONS: readonly Addition[] = [
+const ADDED_FIELDS: readonly AddedFields[] = [
   ['server', '', REDIS_7_2, 'listener0'],
   ['clients', 'clients_in_timeout_table', REDIS_7_4, 'pubsub_clients watching_clients'],
   ['clients', '', REDIS_8_8, 'active_clients'],
@@ -111,7 +111,7 @@ const ADDITIONS: readonly Addition[] = [
 ];
 
 /** Computes the value of each added field. Fields that are not listed describe features the engine lacks, and are 0. */
-const VALUES: Readonly<Record<string, (server: Server) => Value>> = {
+const VALUE_GETTERS_BY_FIELD: Readonly<Record<string, (server: Server) => Value>> = {
   listener0: ({ config }) => `name=tcp,bind=${config.bind},port=${config.port}`,
   pubsub_clients: ({ clients: { sessions } }) => count(sessions.values(), ({ isSubscribed }) => isSubscribed),
   watching_clients: ({ clients: { sessions } }) =>
@@ -154,17 +154,18 @@ function count<Item>(items: Iterable<Item>, isCounted: (item: Item) => boolean):
 }
 
 /** Returns the INFO sections of the emulated server version, in that version's order. */
-export function newerSections(
+export function sectionsForVersion(
   { compat }: Server,
   common: Readonly<Record<string, Section>>,
 ): Readonly<Record<string, Section>> {
   const release = releaseOf(compat);
   const sections: Record<string, Section> = {};
   for (const [name, section] of Object.entries(common)) {
-    const added = ADDITIONS.filter(([of, , since]) => of === name && isSince(release, since));
+    const added = ADDED_FIELDS.filter(([of, , since]) => of === name && isReleaseInRange(release, since));
     sections[name] = { ...section, fields: (ctx) => withNewerFields(ctx, section.fields(ctx), added) };
-    for (const [follower, after, since, more] of SECTIONS)
-      if (after in sections && !(follower in sections) && isSince(release, since)) sections[follower] = more;
+    for (const [follower, after, since, more] of NEWER_SECTIONS)
+      if (after in sections && !(follower in sections) && isReleaseInRange(release, since))
+        sections[follower] = more;
   }
   return sections;
 }
@@ -172,12 +173,13 @@ export function newerSections(
 function withNewerFields(
   { server }: Context,
   fields: readonly Fields[],
-  added: readonly Addition[],
+  added: readonly AddedFields[],
 ): readonly Fields[] {
   const all: Record<string, Value> = {};
   const add = (place: string): void => {
     for (const [, before, , names] of added)
-      if (before === place) for (const name of names.split(' ')) all[name] = VALUES[name]?.(server) ?? 0;
+      if (before === place)
+        for (const name of names.split(' ')) all[name] = VALUE_GETTERS_BY_FIELD[name]?.(server) ?? 0;
   };
   for (const part of fields)
     for (const [name, value] of Object.entries(part)) {
@@ -189,14 +191,19 @@ function withNewerFields(
 }
 
 /** The INFO sections added after Redis 7.0, each with the name of the section that it follows. */
-const SECTIONS: readonly (readonly [name: string, after: string, since: Since, section: Section])[] = [
+const NEWER_SECTIONS: readonly (readonly [
+  name: string,
+  after: string,
+  since: SinceVersions,
+  section: Section,
+])[] = [
   [
     'tls',
     'server',
     VALKEY_9,
     {
       title: 'TLS',
-      inDefault: false,
+      isDefault: false,
       fields: () =>
         ['server', 'client', 'ca'].map((of) => ({
           [`tls_${of}_cert_serial`]: 'none',
@@ -210,7 +217,7 @@ const SECTIONS: readonly (readonly [name: string, after: string, since: Since, s
     REDIS_8,
     {
       title: 'Threads',
-      inDefault: true,
+      isDefault: true,
       fields: ({
         server: {
           stats,
@@ -219,15 +226,15 @@ const SECTIONS: readonly (readonly [name: string, after: string, since: Since, s
       }) => [{ io_thread_0: `clients=${sessions.size},reads=${stats.reads},writes=${stats.writes}` }],
     },
   ],
-  ['hotkeys', 'cpu', REDIS_8_8, { title: 'Hotkeys', inDefault: true, fields: () => [] }],
-  ['clusterinfo', 'cluster', VALKEY_9, { title: 'Cluster Info', inDefault: false, fields: () => [] }],
+  ['hotkeys', 'cpu', REDIS_8_8, { title: 'Hotkeys', isDefault: true, fields: () => [] }],
+  ['clusterinfo', 'cluster', VALKEY_9, { title: 'Cluster Info', isDefault: false, fields: () => [] }],
   [
     'scriptingengines',
     'clusterinfo',
     VALKEY_9,
     {
       title: 'Scripting Engines',
-      inDefault: false,
+      isDefault: false,
       fields: () => [
         {
           engines_count: 1,
@@ -242,6 +249,11 @@ const SECTIONS: readonly (readonly [name: string, after: string, since: Since, s
     'keysizes',
     'keyspace',
     REDIS_8,
-    { title: 'Keysizes', inDefault: true, fields: () => [], ifNamed: (ctx) => [keySizes(ctx)] },
+    {
+      title: 'Keysizes',
+      isDefault: true,
+      fields: () => [],
+      fieldsIfRequestedByName: (ctx) => [keySizeFields(ctx)],
+    },
   ],
 ];

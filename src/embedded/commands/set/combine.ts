@@ -5,7 +5,7 @@
 
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { NUMKEYS_TOO_LARGE, SYNTAX } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, SetReply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword } from '../../core/command/argument.ts';
@@ -13,7 +13,7 @@ import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt, keyNum, keyRange } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readSet, type SetLimits, SetValue } from '../../keyspace/value/set.ts';
+import { lookUpSetForRead, type SetLimits, SetValue } from '../../keyspace/value/set.ts';
 
 const NUMKEYS_NOT_POSITIVE = new ErrorReply('ERR numkeys should be greater than 0');
 const LIMIT_NEGATIVE = new ErrorReply("ERR LIMIT can't be negative");
@@ -25,7 +25,7 @@ type Operation = (inputs: Inputs, limits: SetLimits) => SetValue | undefined;
 /** Computes the members of the result, for use in a reply. */
 type ListMembers = (inputs: Inputs, limits: SetLimits) => readonly ByteString[];
 
-function readCommand(name: string, verb: string, complexity: string, listing: ListMembers) {
+function createReadCommand(name: string, verb: string, complexity: string, listing: ListMembers) {
   return command(
     {
       name,
@@ -42,7 +42,7 @@ function readCommand(name: string, verb: string, complexity: string, listing: Li
       reply: 'string[*]',
     },
     (ctx, argv) => {
-      const inputs = inputsOf(ctx, argv, 1, argv.length);
+      const inputs = lookUpInputs(ctx, argv, 1, argv.length);
       return new SetReply(listing(inputs, ctx.config));
     },
   );
@@ -50,29 +50,32 @@ function readCommand(name: string, verb: string, complexity: string, listing: Li
 
 interface StoreCommandSpec {
   readonly name: string;
-  readonly verb: string;
+  readonly operationName: string;
   readonly complexity: string;
   /** The key specification flag of the destination key. */
-  readonly destination: 'RW' | 'OW';
+  readonly destinationFlag: 'RW' | 'OW';
 }
 
-function storeCommand({ name, verb, complexity, destination }: StoreCommandSpec, operation: Operation) {
+function createStoreCommand(
+  { name, operationName, complexity, destinationFlag }: StoreCommandSpec,
+  operation: Operation,
+) {
   return command(
     {
       name,
-      summary: `Stores ${verb} of several sets at a key.`,
+      summary: `Stores ${operationName} of several sets at a key.`,
       since: '1.0.0',
       group: 'set',
       complexity,
       arity: -3,
       flags: 'write denyoom',
       acl: 'write set slow',
-      keys: [keyAt(1, `${destination} UPDATE`), keyRange(2, -1, 1, 'RO ACCESS')],
+      keys: [keyAt(1, `${destinationFlag} UPDATE`), keyRange(2, -1, 1, 'RO ACCESS')],
       syntax: 'destination key@1 ...',
       reply: 'integer',
     },
     (ctx, argv) => {
-      const inputs = inputsOf(ctx, argv, 2, argv.length);
+      const inputs = lookUpInputs(ctx, argv, 2, argv.length);
       const result = operation(inputs, ctx.config);
       const key = argv[1];
       if (result !== undefined) {
@@ -86,24 +89,44 @@ function storeCommand({ name, verb, complexity, destination }: StoreCommandSpec,
   );
 }
 
-const INTERSECTION_COST =
+const INTERSECTION_COMPLEXITY =
   'O(N*M) at worst, where N is the size of the smallest set and M the number of sets.';
-const SUM_COST = 'O(N) where N is the total number of members in all the sets.';
+const TOTAL_SIZE_COMPLEXITY = 'O(N) where N is the total number of members in all the sets.';
 
-export const sinter = readCommand('sinter', 'the intersection', INTERSECTION_COST, commonMembers);
-export const sunion = readCommand('sunion', 'the union', SUM_COST, toListMembers(union));
-export const sdiff = readCommand('sdiff', 'the difference', SUM_COST, toListMembers(difference));
+export const sinter = createReadCommand('sinter', 'the intersection', INTERSECTION_COMPLEXITY, commonMembers);
+export const sunion = createReadCommand('sunion', 'the union', TOTAL_SIZE_COMPLEXITY, toListMembers(union));
+export const sdiff = createReadCommand(
+  'sdiff',
+  'the difference',
+  TOTAL_SIZE_COMPLEXITY,
+  toListMembers(difference),
+);
 
-export const sinterstore = storeCommand(
-  { name: 'sinterstore', verb: 'the intersection', complexity: INTERSECTION_COST, destination: 'RW' },
+export const sinterstore = createStoreCommand(
+  {
+    name: 'sinterstore',
+    operationName: 'the intersection',
+    complexity: INTERSECTION_COMPLEXITY,
+    destinationFlag: 'RW',
+  },
   intersection,
 );
-export const sunionstore = storeCommand(
-  { name: 'sunionstore', verb: 'the union', complexity: SUM_COST, destination: 'OW' },
+export const sunionstore = createStoreCommand(
+  {
+    name: 'sunionstore',
+    operationName: 'the union',
+    complexity: TOTAL_SIZE_COMPLEXITY,
+    destinationFlag: 'OW',
+  },
   union,
 );
-export const sdiffstore = storeCommand(
-  { name: 'sdiffstore', verb: 'the difference', complexity: SUM_COST, destination: 'OW' },
+export const sdiffstore = createStoreCommand(
+  {
+    name: 'sdiffstore',
+    operationName: 'the difference',
+    complexity: TOTAL_SIZE_COMPLEXITY,
+    destinationFlag: 'OW',
+  },
   difference,
 );
 
@@ -113,7 +136,7 @@ export const sintercard = command(
     summary: 'Returns how many members the intersection of several sets has.',
     since: '7.0.0',
     group: 'set',
-    complexity: INTERSECTION_COST,
+    complexity: INTERSECTION_COMPLEXITY,
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read set slow',
@@ -126,7 +149,7 @@ export const sintercard = command(
     if (numkeys > argv.length - 2) throw NUMKEYS_TOO_LARGE;
     const limit = limitArg(argv, 2 + numkeys);
     let cardinality = 0;
-    eachCommon(inputsOf(ctx, argv, 2, 2 + numkeys), () => ++cardinality !== limit);
+    forEachCommonMember(lookUpInputs(ctx, argv, 2, 2 + numkeys), () => ++cardinality !== limit);
     return cardinality;
   },
 );
@@ -145,14 +168,14 @@ function limitArg(argv: Argv, from: number): number {
  * Looks up the input sets. The type of every key is checked, even after a missing key.
  * @throws ErrorReply WRONGTYPE
  */
-function inputsOf(ctx: Context, argv: Argv, from: number, to: number): Inputs {
+function lookUpInputs(ctx: Context, argv: Argv, from: number, to: number): Inputs {
   const inputs: (SetValue | undefined)[] = [];
-  for (let i = from; i < to; i++) inputs.push(readSet(ctx, arg(argv, i)));
+  for (let i = from; i < to; i++) inputs.push(lookUpSetForRead(ctx, arg(argv, i)));
   return inputs;
 }
 
 /** Calls `visit` for each member of the smallest set that is also in all the others. Stops if `visit` returns false. */
-function eachCommon(inputs: Inputs, visit: (member: ByteString) => boolean): void {
+function forEachCommonMember(inputs: Inputs, visit: (member: ByteString) => boolean): void {
   const sets: SetValue[] = [];
   for (const input of inputs) {
     if (input === undefined) return;
@@ -166,8 +189,8 @@ function eachCommon(inputs: Inputs, visit: (member: ByteString) => boolean): voi
 
 function commonMembers(inputs: Inputs): ByteString[] {
   const members: ByteString[] = [];
-  eachCommon(inputs, (member) => {
-    workMeter.need(BYTES.pushed);
+  forEachCommonMember(inputs, (member) => {
+    allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed);
     members.push(member);
     return true;
   });
@@ -187,7 +210,7 @@ function intersection(inputs: Inputs, limits: SetLimits): SetValue | undefined {
  */
 function createSetFor(members: readonly ByteString[], limits: SetLimits): SetValue {
   const first = members.find((member) => parseInt64(member) === undefined) ?? members[0] ?? EMPTY;
-  return SetValue.sized(members.length, first, limits);
+  return SetValue.forExpectedSize(members.length, first, limits);
 }
 
 function union(inputs: Inputs, limits: SetLimits): SetValue | undefined {
@@ -223,7 +246,7 @@ function toListMembers(operation: Operation): ListMembers {
 }
 
 function addTo(result: SetValue, member: ByteString, limits: SetLimits): void {
-  workMeter.need(BYTES.member);
+  allocationMeter.reserveOrThrow(ESTIMATED_BYTES.member);
   result.add(member, limits);
 }
 

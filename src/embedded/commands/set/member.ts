@@ -2,9 +2,9 @@
 import { EMPTY_ARRAY, type Reply, SetReply } from '../../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { cursorArg, scanOptions, scanReply } from '../../core/command/scan.ts';
+import { cursorArg, parseScanOptions, scanReply } from '../../core/command/scan.ts';
 import { command } from '../../core/run/handler.ts';
-import { readSet, SetValue, writeSet } from '../../keyspace/value/set.ts';
+import { lookUpSetForRead, lookUpSetForWrite, SetValue } from '../../keyspace/value/set.ts';
 
 export const sadd = command(
   {
@@ -23,9 +23,10 @@ export const sadd = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    let set = writeSet(ctx, key);
+    let set = lookUpSetForWrite(ctx, key);
     const { config } = ctx;
-    if (set === undefined) ctx.db.put(key, (set = SetValue.sized(argv.length - 2, argv[2], config)));
+    if (set === undefined)
+      ctx.db.put(key, (set = SetValue.forExpectedSize(argv.length - 2, argv[2], config)));
     let added = 0;
     for (let i = 2; i < argv.length; i++) if (set.add(arg(argv, i), config)) added++;
     if (added > 0) ctx.wrote('s', 'sadd', key, added);
@@ -50,7 +51,7 @@ export const srem = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const set = writeSet(ctx, key);
+    const set = lookUpSetForWrite(ctx, key);
     if (set === undefined) return 0;
     let removed = 0;
     for (let i = 2; i < argv.length && set.size > 0; i++) if (set.delete(arg(argv, i))) removed++;
@@ -75,7 +76,7 @@ export const sismember = command(
     syntax: 'key member',
     reply: 'integer',
   },
-  (ctx, argv) => (readSet(ctx, argv[1])?.has(argv[2]) ? 1 : 0),
+  (ctx, argv) => (lookUpSetForRead(ctx, argv[1])?.has(argv[2]) ? 1 : 0),
 );
 
 export const smismember = command(
@@ -93,7 +94,7 @@ export const smismember = command(
     reply: 'integer[n]',
   },
   (ctx, argv) => {
-    const set = readSet(ctx, argv[1]);
+    const set = lookUpSetForRead(ctx, argv[1]);
     const answers: Reply[] = [];
     for (let i = 2; i < argv.length; i++) answers.push(set?.has(arg(argv, i)) ? 1 : 0);
     return answers;
@@ -114,7 +115,7 @@ export const scard = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readSet(ctx, argv[1])?.size ?? 0,
+  (ctx, argv) => lookUpSetForRead(ctx, argv[1])?.size ?? 0,
 );
 
 export const smembers = command(
@@ -132,7 +133,7 @@ export const smembers = command(
     syntax: 'key',
     reply: 'string[*]',
   },
-  (ctx, argv) => new SetReply(readSet(ctx, argv[1])?.members().slice() ?? EMPTY_ARRAY),
+  (ctx, argv) => new SetReply(lookUpSetForRead(ctx, argv[1])?.members().slice() ?? EMPTY_ARRAY),
 );
 
 export const smove = command(
@@ -151,15 +152,16 @@ export const smove = command(
   },
   (ctx, argv) => {
     const [, from, to, member] = argv;
-    const source = writeSet(ctx, from);
+    const source = lookUpSetForWrite(ctx, from);
     if (source === undefined) return 0;
-    let destination = writeSet(ctx, to);
+    let destination = lookUpSetForWrite(ctx, to);
     if (source === destination) return source.has(member) ? 1 : 0;
     if (!source.delete(member)) return 0;
     ctx.wrote('s', 'srem', from);
     if (source.size === 0) ctx.removeEmptied(from);
     const { config } = ctx;
-    if (destination === undefined) ctx.db.put(to, (destination = SetValue.sized(1, member, config)));
+    if (destination === undefined)
+      ctx.db.put(to, (destination = SetValue.forExpectedSize(1, member, config)));
     if (destination.add(member, config)) ctx.wrote('s', 'sadd', to);
     return 1;
   },
@@ -181,12 +183,12 @@ export const sscan = command(
   },
   (ctx, argv) => {
     const cursor = cursorArg(argv[2], ctx.compat);
-    const set = readSet(ctx, argv[1]);
+    const set = lookUpSetForRead(ctx, argv[1]);
     if (set === undefined) return scanReply(0, EMPTY_ARRAY);
-    const { count, accepts } = scanOptions(ctx.compat, argv, 'set');
+    const { count, matchesPattern } = parseScanOptions(ctx.compat, argv, 'set');
     const found: Reply[] = [];
     const next = set.scan(cursor, count, (member) => {
-      if (accepts === undefined || accepts(member)) found.push(member);
+      if (matchesPattern === undefined || matchesPattern(member)) found.push(member);
     });
     return scanReply(next, found);
   },

@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, type Reply, SetReply } from '../../../base/reply.ts';
 import { boundedArg } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
@@ -16,7 +16,7 @@ import {
 } from '../../core/command/sample.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readSet, type SetValue, writeSet } from '../../keyspace/value/set.ts';
+import { lookUpSetForRead, lookUpSetForWrite, type SetValue } from '../../keyspace/value/set.ts';
 
 const EMPTY_SET = new SetReply(EMPTY_ARRAY);
 
@@ -38,7 +38,7 @@ export const spop = command(
   (ctx, argv) => {
     if (argv.length > 3) throw SYNTAX;
     if (argv[2] !== undefined) return popSeveral(ctx, argv[1], argv[2]);
-    const set = writeSet(ctx, argv[1]);
+    const set = lookUpSetForWrite(ctx, argv[1]);
     return set === undefined ? null : popOne(ctx, argv[1], set);
   },
 );
@@ -53,10 +53,12 @@ function popOne(ctx: Context, key: ByteString, set: SetValue): ByteString {
 
 function popSeveral(ctx: Context, key: ByteString, countText: ByteString): Reply {
   const count = boundedArg(countText, 0, Infinity, NOT_POSITIVE);
-  const set = writeSet(ctx, key);
+  const set = lookUpSetForWrite(ctx, key);
   if (set === undefined || count === 0) return EMPTY_SET;
   if (count >= set.size) return popAll(ctx, key, set);
-  workMeter.need(count * (BYTES.pushed + (ctx.server.effects.hasListeners ? BYTES.effect : 0)));
+  allocationMeter.reserveOrThrow(
+    count * (ESTIMATED_BYTES.pushed + (ctx.server.effects.hasListeners ? ESTIMATED_BYTES.effect : 0)),
+  );
   ctx.wrote('s', 'spop', key, count);
   const popped: ByteString[] = [];
   for (let i = 0; i < count; i++) {
@@ -94,11 +96,11 @@ export const srandmember = command(
     if (argv.length > 3) throw SYNTAX;
     const random = () => ctx.world.random();
     if (argv.length === 2) {
-      const set = readSet(ctx, argv[1]);
+      const set = lookUpSetForRead(ctx, argv[1]);
       return set === undefined ? null : set.memberAt(randomIndex(set.size, random));
     }
     const count = pickCountArg(arg(argv, 2));
-    const set = readSet(ctx, argv[1]);
+    const set = lookUpSetForRead(ctx, argv[1]);
     if (set === undefined || count === 0) return EMPTY_ARRAY;
     if (count >= set.size) return set.members().slice();
     const indexes =

@@ -16,7 +16,7 @@ export interface SortOptions {
 }
 
 /** Determines which SORT options the command and the client may use. */
-export interface SortRules {
+export interface SortPermissions {
   readonly mayStore: boolean;
   /**
    * Checks that the client may read keys that are not named in the request.
@@ -29,7 +29,7 @@ export interface SortRules {
  * Parses the options of a SORT request.
  * @throws ErrorReply if an option is invalid or not permitted
  */
-export function readSortOptions(argv: Argv, rules: SortRules): SortOptions {
+export function readSortOptions(argv: Argv, rules: SortPermissions): SortOptions {
   const options: SortOptions = {
     descending: false,
     alpha: false,
@@ -44,7 +44,7 @@ export function readSortOptions(argv: Argv, rules: SortRules): SortOptions {
 }
 
 /** Parses the option at index `at` and returns the number of arguments consumed. */
-function readOption(options: SortOptions, argv: Argv, at: number, rules: SortRules): number {
+function readOption(options: SortOptions, argv: Argv, at: number, rules: SortPermissions): number {
   const argument = argv[at];
   const left = argv.length - at - 1;
   if (isKeyword(argument, 'ASC') || isKeyword(argument, 'DESC'))
@@ -63,7 +63,7 @@ function readPattern(
   options: SortOptions,
   argument: ByteString | undefined,
   given: ByteString,
-  { mayStore, checkPattern }: SortRules,
+  { mayStore, checkPattern }: SortPermissions,
 ): boolean {
   if (isKeyword(argument, 'BY')) {
     // A pattern without an asterisk reads no keys.
@@ -78,7 +78,7 @@ function readPattern(
 }
 
 /** Finds the index of the STORE key, for the key specification. If STORE is repeated, the last one wins. */
-export function storePositions(argv: readonly ByteString[]): readonly number[] {
+export function findStoreKeyPositions(argv: readonly ByteString[]): readonly number[] {
   let found: readonly number[] = [];
   for (let at = 2; at < argv.length; at++) {
     const argument = argv[at]?.toUpperCase();

@@ -56,7 +56,7 @@ export function sortAlphabetically(
 }
 
 /** Matches a decimal number, including one that is too large for a double. */
-const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
+const DECIMAL_PATTERN = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 
 /**
  * Parses a number like C's strtod: leading whitespace is ignored, and an empty string is 0. Newer server versions
@@ -68,7 +68,7 @@ function parseWeight(text: ByteString, compat: Differences): number {
   if (readsPlainScores) {
     if (text === '') return sortsBeyondRange ? 0 : Number.NaN;
     if (/^[+-]?0x/i.test(text)) return Number.NaN;
-    return parseDouble(text) ?? (sortsBeyondRange && DECIMAL.test(text) ? Number(text) : Number.NaN);
+    return parseDouble(text) ?? (sortsBeyondRange && DECIMAL_PATTERN.test(text) ? Number(text) : Number.NaN);
   }
   const trimmed = text.replace(/^[ \t\n\v\f\r]+/, '') as ByteString;
   return text === '' ? 0 : (parseDouble(trimmed) ?? Number.NaN);

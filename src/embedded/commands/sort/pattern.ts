@@ -1,6 +1,6 @@
 /** The BY and GET patterns of SORT: `weight_*`, `object_*->name`, and `#` for the element itself. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { withoutExpired } from '../../core/key/expired-fields.ts';
+import { withoutExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
 import { isString, textOf } from '../../keyspace/value/string.ts';
@@ -9,7 +9,7 @@ import { isString, textOf } from '../../keyspace/value/string.ts';
 export type Lookup = (element: ByteString) => ByteString | undefined;
 
 /** Creates the lookup function for a pattern. A pattern without an asterisk never finds a value. */
-export function lookupBy(ctx: Context, pattern: ByteString): Lookup {
+export function createPatternLookup(ctx: Context, pattern: ByteString): Lookup {
   if (pattern === '#') return (element) => element;
   const star = pattern.indexOf('*');
   if (star < 0) return () => undefined;
@@ -23,7 +23,9 @@ export function lookupBy(ctx: Context, pattern: ByteString): Lookup {
     const value = ctx.db.read(key);
     if (value === undefined) return undefined;
     if (hasField)
-      return value instanceof HashValue ? withoutExpired(ctx, key, value, field)?.get(field) : undefined;
+      return value instanceof HashValue
+        ? withoutExpiredFields(ctx, key, value, field)?.get(field)
+        : undefined;
     return isString(value) ? textOf(value) : undefined;
   };
 }

@@ -1,7 +1,7 @@
 /** Builds replies from stream entries. Each entry is an ID and a flat array of fields and values. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { MapReply, type Reply } from '../../../base/reply.ts';
 import type { StreamId } from '../../../base/structs/stream-id.ts';
 import type { StreamLog } from '../../../base/structs/stream-log.ts';
@@ -22,8 +22,8 @@ export function entryReply(id: StreamId, fields: readonly ByteString[]): Reply {
 
 /** Estimates the heap size of an entry's reply. It is many times the size of the packed entry. */
 export function entryBytes(fields: readonly ByteString[]): number {
-  let size = BYTES.pushed + 2 * BYTES.tuple + BYTES.object;
-  for (const word of fields) size += BYTES.object + word.length;
+  let size = ESTIMATED_BYTES.pushed + 2 * ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.object;
+  for (const word of fields) size += ESTIMATED_BYTES.object + word.length;
   return size;
 }
 
@@ -31,7 +31,7 @@ export function entryBytes(fields: readonly ByteString[]): number {
 export function entriesReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
   const entries: Reply[] = [];
   log.range(from, to, (id, fields) => {
-    workMeter.need(entryBytes(fields));
+    allocationMeter.reserveOrThrow(entryBytes(fields));
     entries.push(entryReply(id, fields));
     return entries.length !== count;
   });
@@ -42,7 +42,7 @@ export function entriesReply(log: StreamLog, { from, to, count }: Range): readon
 export function entriesReverseReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
   const entries: Reply[] = [];
   log.rangeReverse(from, to, (id, fields) => {
-    workMeter.need(entryBytes(fields));
+    allocationMeter.reserveOrThrow(entryBytes(fields));
     entries.push(entryReply(id, fields));
     return entries.length !== count;
   });

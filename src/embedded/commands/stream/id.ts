@@ -20,7 +20,7 @@ const INVALID_END = new ErrorReply('ERR invalid end ID for the interval');
  * @throws ErrorReply if the ID is invalid
  */
 export function idArg(text: ByteString): StreamId {
-  return exactId(text, 0);
+  return parseExplicitId(text, 0);
 }
 
 /**
@@ -54,10 +54,10 @@ function isExclusive(text: ByteString): boolean {
 function boundArg(text: ByteString, missingSeq: Uint64): StreamId {
   if (text === '-') return MIN_STREAM_ID;
   if (text === '+') return MAX_STREAM_ID;
-  return exactId(isExclusive(text) ? bytes(text.slice(1)) : text, missingSeq);
+  return parseExplicitId(isExclusive(text) ? bytes(text.slice(1)) : text, missingSeq);
 }
 
-function exactId(text: ByteString, missingSeq: Uint64): StreamId {
+function parseExplicitId(text: ByteString, missingSeq: Uint64): StreamId {
   const id = parseStreamId(text, missingSeq);
   if (id === undefined) throw INVALID_ID;
   return id;

@@ -9,17 +9,17 @@ import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts'
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { plus, type Stream, writeStream } from '../../keyspace/value/stream/stream.ts';
+import { addUint64, lookUpStreamForWrite, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { idArg } from './id.ts';
 
 /** The IDMP or IDMPAUTO option of an XADD. */
 export interface IdempotencyOption {
   /** The option's name, the producer ID, and for IDMP the message's idempotency ID. */
-  readonly words: readonly ByteString[];
+  readonly args: readonly ByteString[];
 }
 
 /** The identity of a message: its producer and its idempotency ID. */
-export interface Message {
+export interface MessageIdentity {
   readonly producer: ByteString;
   readonly name: ByteString;
 }
@@ -36,14 +36,14 @@ export function parseIdempotencyOption(
   const length = isKeyword(argv[at], 'IDMP') ? 3 : isKeyword(argv[at], 'IDMPAUTO') ? 2 : 0;
   if (length === 0 || at + length > argv.length) return undefined;
   if (earlier !== undefined) throw new ErrorReply('ERR syntax error, IDMP/IDMPAUTO specified multiple times');
-  const words = argv.slice(at, at + length);
-  const empty = words[1] === '' ? 'producer' : words[2] === '' ? 'idempotent' : undefined;
-  if (empty === undefined) return { words };
-  throw new ErrorReply(`ERR syntax error, ${arg(words, 0).toUpperCase()} requires a non-empty ${empty} ID`);
+  const args = argv.slice(at, at + length);
+  const empty = args[1] === '' ? 'producer' : args[2] === '' ? 'idempotent' : undefined;
+  if (empty === undefined) return { args };
+  throw new ErrorReply(`ERR syntax error, ${arg(args, 0).toUpperCase()} requires a non-empty ${empty} ID`);
 }
 
-export function identify({ words }: IdempotencyOption, fields: readonly ByteString[]): Message {
-  return { producer: arg(words, 1), name: words[2] ?? hashFields(fields) };
+export function identifyMessage({ args }: IdempotencyOption, fields: readonly ByteString[]): MessageIdentity {
+  return { producer: arg(args, 1), name: args[2] ?? hashFields(fields) };
 }
 
 /**
@@ -70,17 +70,19 @@ function hashFields(fields: readonly ByteString[]): ByteString {
 
 /** A message, with the entry ID that its XADD asks for. */
 interface SentMessage {
-  readonly message: Message;
+  readonly message: MessageIdentity;
   readonly id: { readonly ms: Uint64; readonly seq: Uint64 | undefined } | undefined;
 }
 
 /** If the message is a duplicate, counts it and returns the ID of its original entry. */
-export function findOriginal(ctx: Context, stream: Stream, sent: SentMessage): StreamId | undefined {
+export function findOriginalEntryId(ctx: Context, stream: Stream, sent: SentMessage): StreamId | undefined {
   const { producers } = stream;
   const { producer, name } = sent.message;
-  producers.expireOf(producer, ctx.nowMs());
-  const original = ctx.keyspace.isReplaying ? replayedOriginal(stream, sent) : producers.find(producer, name);
-  if (original !== undefined) producers.duplicateCount = plus(producers.duplicateCount, 1);
+  producers.expireIdsOfProducer(producer, ctx.nowMs());
+  const original = ctx.keyspace.isReplaying
+    ? originalEntryIdOnReplay(stream, sent)
+    : producers.findEntryId(producer, name);
+  if (original !== undefined) producers.duplicateCount = addUint64(producers.duplicateCount, 1);
   return original;
 }
 
@@ -88,18 +90,22 @@ export function findOriginal(ctx: Context, stream: Stream, sent: SentMessage): S
  * On replay, the master's decision counts, because our own IDs may expire earlier or later than its IDs did. It gave a
  * new message a new entry ID. A duplicate has `*` if it comes from Redis, and the original ID if it comes from us.
  */
-function replayedOriginal({ lastId }: Stream, { id }: SentMessage): StreamId | undefined {
+function originalEntryIdOnReplay({ lastId }: Stream, { id }: SentMessage): StreamId | undefined {
   if (id?.seq === undefined) return lastId;
   const given = { ms: id.ms, seq: id.seq };
   return compareStreamIds(given, lastId) <= 0 ? given : undefined;
 }
 
-export function recordMessage({ producers }: Stream, { producer, name }: Message, entry: StreamId): void {
-  producers.remember(producer, name, entry);
-  producers.addedCount = plus(producers.addedCount, 1);
+export function recordMessage(
+  { producers }: Stream,
+  { producer, name }: MessageIdentity,
+  entry: StreamId,
+): void {
+  producers.recordMessage(producer, name, entry);
+  producers.addedCount = addUint64(producers.addedCount, 1);
 }
 
-const row = {
+const baseSpec = {
   group: 'stream',
   complexity: 'O(1)',
   acl: 'write stream fast',
@@ -114,7 +120,7 @@ const LIMITS = [
 
 export const xcfgset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'xcfgset',
     summary:
       'Sets how long, and how many, idempotency IDs a stream remembers. A change forgets the current IDs.',
@@ -124,7 +130,7 @@ export const xcfgset = command(
     syntax: 'key [IDMP-DURATION seconds!positive] [IDMP-MAXSIZE count!positive]',
   },
   (ctx, argv) => {
-    const { producers } = existingStream(ctx, argv[1]);
+    const { producers } = requireStream(ctx, argv[1]);
     for (const [field, value] of parseLimits(argv)) {
       if (producers[field] === value) continue;
       producers[field] = value;
@@ -152,7 +158,7 @@ function parseLimits(argv: Argv): ReadonlyMap<(typeof LIMITS)[number]['field'], 
 
 export const xidmprecord = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'xidmprecord',
     summary: 'Records the idempotency ID of an existing stream entry. Used in AOF rewrites.',
     since: '8.6.2',
@@ -164,10 +170,10 @@ export const xidmprecord = command(
     const id = idArg(idText);
     if (producer === '') throw new ErrorReply('ERR producer ID must be non-empty');
     if (name === '') throw new ErrorReply('ERR idempotent ID must be non-empty');
-    const stream = existingStream(ctx, key);
+    const stream = requireStream(ctx, key);
     if (!stream.log.has(id)) throw new ErrorReply('ERR No such message in stream');
     // On replay, a known ID is one that had already expired on the master.
-    const known = ctx.keyspace.isReplaying ? undefined : stream.producers.find(producer, name);
+    const known = ctx.keyspace.isReplaying ? undefined : stream.producers.findEntryId(producer, name);
     if (known === undefined) {
       recordMessage(stream, { producer, name }, id);
       ctx.dirty++;
@@ -177,8 +183,8 @@ export const xidmprecord = command(
   },
 );
 
-function existingStream(ctx: Context, key: ByteString): Stream {
-  const stream = writeStream(ctx, key);
+function requireStream(ctx: Context, key: ByteString): Stream {
+  const stream = lookUpStreamForWrite(ctx, key);
   if (stream === undefined) throw NO_SUCH_KEY;
   return stream;
 }

@@ -5,7 +5,7 @@ import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { readStream } from '../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead } from '../../keyspace/value/stream/stream.ts';
 import { entriesReply, entriesReverseReply } from './entry.ts';
 import { endArg, startArg } from './id.ts';
 
@@ -23,10 +23,10 @@ export const xlen = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readStream(ctx, argv[1])?.size ?? 0,
+  (ctx, argv) => lookUpStreamForRead(ctx, argv[1])?.size ?? 0,
 );
 
-const rangeRow = {
+const rangeSpec = {
   since: '5.0.0',
   group: 'stream',
   complexity: 'O(log m + n) where m is the length of the stream and n the number of entries returned',
@@ -38,7 +38,7 @@ const rangeRow = {
 
 export const xrange = command(
   {
-    ...rangeRow,
+    ...rangeSpec,
     name: 'xrange',
     summary: 'Returns the stream entries between two IDs, oldest first.',
     syntax: 'key start<string> end<string> [COUNT count]',
@@ -48,7 +48,7 @@ export const xrange = command(
     const from = startArg(argv[2]);
     const to = endArg(argv[3]);
     const count = countArg(argv);
-    const stream = readStream(ctx, argv[1]);
+    const stream = lookUpStreamForRead(ctx, argv[1]);
     if (stream === undefined) return EMPTY_ARRAY;
     return count === 0 ? NULL_ARRAY : entriesReply(stream.log, { from, to, count });
   },
@@ -56,7 +56,7 @@ export const xrange = command(
 
 export const xrevrange = command(
   {
-    ...rangeRow,
+    ...rangeSpec,
     name: 'xrevrange',
     summary: 'Returns the stream entries between two IDs, newest first.',
     syntax: 'key end<string> start<string> [COUNT count]',
@@ -66,7 +66,7 @@ export const xrevrange = command(
     const from = startArg(argv[3]);
     const to = endArg(argv[2]);
     const count = countArg(argv);
-    const stream = readStream(ctx, argv[1]);
+    const stream = lookUpStreamForRead(ctx, argv[1]);
     if (stream === undefined) return EMPTY_ARRAY;
     return count === 0 ? NULL_ARRAY : entriesReverseReply(stream.log, { from, to, count });
   },

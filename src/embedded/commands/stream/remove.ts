@@ -12,7 +12,7 @@ import { int64Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
-import { type Stream, writeStream } from '../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForWrite, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { idArg } from './id.ts';
 
 export const xdel = command(
@@ -30,7 +30,7 @@ export const xdel = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const stream = writeStream(ctx, argv[1]);
+    const stream = lookUpStreamForWrite(ctx, argv[1]);
     if (stream === undefined) return 0;
     const ids = argv.slice(2).map(idArg);
     let deleted = 0;
@@ -68,12 +68,12 @@ export const xsetid = command(
   },
   (ctx, argv) => {
     const id = idArg(argv[2]);
-    const { entriesAdded, maxDeletedId } = parseCounters(argv, id);
-    const stream = writeStream(ctx, argv[1]);
+    const { entriesAdded, maxDeletedId } = parseSetIdOptions(argv, id);
+    const stream = lookUpStreamForWrite(ctx, argv[1]);
     if (stream === undefined) throw NO_SUCH_KEY;
     if (ctx.compat.rejectsIdBelowMaxDeleted && compareStreamIds(id, stream.maxDeletedId) < 0)
       throw BELOW_DELETED;
-    check(stream, id, entriesAdded);
+    validateSetId(stream, id, entriesAdded);
     stream.lastId = id;
     if (entriesAdded !== undefined) stream.entriesAdded = entriesAdded;
     if (compareStreamIds(maxDeletedId, MIN_STREAM_ID) !== 0) stream.maxDeletedId = maxDeletedId;
@@ -83,13 +83,13 @@ export const xsetid = command(
   },
 );
 
-interface Counters {
+interface SetIdOptions {
   entriesAdded: Uint64 | undefined;
   maxDeletedId: StreamId;
 }
 
-function parseCounters(argv: Argv, id: StreamId): Counters {
-  const counters: Counters = { entriesAdded: undefined, maxDeletedId: MIN_STREAM_ID };
+function parseSetIdOptions(argv: Argv, id: StreamId): SetIdOptions {
+  const counters: SetIdOptions = { entriesAdded: undefined, maxDeletedId: MIN_STREAM_ID };
   for (let at = 3; at < argv.length; at += 2) {
     if (at + 1 >= argv.length) throw SYNTAX;
     const value: ByteString = arg(argv, at + 1);
@@ -104,7 +104,7 @@ function parseCounters(argv: Argv, id: StreamId): Counters {
   return counters;
 }
 
-function check(stream: Stream, id: StreamId, entriesAdded: Uint64 | undefined): void {
+function validateSetId(stream: Stream, id: StreamId, entriesAdded: Uint64 | undefined): void {
   const top = stream.log.lastId();
   if (top === undefined) return;
   if (compareStreamIds(id, top) < 0) throw BELOW_TOP;

@@ -55,7 +55,7 @@ export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Ar
     if (at >= argv.length) throw SYNTAX;
     if (isKeyword(argv[at], 'GROUP') && isGroup) hasGroup = true;
     if (isKeyword(argv[at], 'BLOCK') && ctx.inScript && !compat.callsBlockingInScripts)
-      throw notInScript(argv[0]);
+      throw blockInScriptError(argv[0]);
     if (compat.claimsWhileReading && isKeyword(argv[at], 'CLAIM') && at + 1 < argv.length) {
       if (!isGroup) throw CLAIM_IN_XREAD;
       request.minIdleMs = integerArg(arg(argv, at + 1), INVALID_MIN_IDLE);
@@ -64,7 +64,7 @@ export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Ar
     } else at = readOption(request, argv, { at, isGroup });
   }
   const streams = argv.length - at - 1;
-  if (streams % 2 !== 0) throw compat.namesUnbalancedRead ? unbalanced(name, compat) : UNBALANCED;
+  if (streams % 2 !== 0) throw compat.namesUnbalancedRead ? unbalancedError(name, compat) : UNBALANCED;
   if (isGroup && !hasGroup) throw NO_GROUP_OPTION;
   const firstId = at + 1 + streams / 2;
   request.keys = argv.slice(at + 1, firstId);
@@ -73,7 +73,7 @@ export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Ar
 }
 
 /** The "Unbalanced" error in the wording of newer servers. */
-function unbalanced(name: string, { listsPlusForRead }: Differences): ErrorReply {
+function unbalancedError(name: string, { listsPlusForRead }: Differences): ErrorReply {
   const ids =
     name === 'xreadgroup' ? "an ID or '>'" : listsPlusForRead ? "an ID, '+', or '$'" : "an ID or '$'";
   return new ErrorReply(
@@ -111,6 +111,6 @@ function readOption(
 }
 
 /** Builds the error for BLOCK inside a script. The command name keeps the capitalisation that the script used. */
-function notInScript(name: ByteString): ErrorReply {
+function blockInScriptError(name: ByteString): ErrorReply {
   return new ErrorReply(oneLine(`ERR ${name} command is not allowed with BLOCK option from scripts`));
 }

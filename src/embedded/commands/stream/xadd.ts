@@ -13,13 +13,13 @@ import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { formatStreamId, parseOpenStreamId } from '../../keyspace/value/stream/id.ts';
-import { Stream, writeStream } from '../../keyspace/value/stream/stream.ts';
+import { formatStreamId, parseAutoSequenceId } from '../../keyspace/value/stream/id.ts';
+import { lookUpStreamForWrite, Stream } from '../../keyspace/value/stream/stream.ts';
 import { idArg } from './id.ts';
 import {
-  findOriginal,
+  findOriginalEntryId,
   type IdempotencyOption,
-  identify,
+  identifyMessage,
   parseIdempotencyOption,
   recordMessage,
 } from './idempotency.ts';
@@ -46,10 +46,10 @@ type RequestedId = StreamId | { readonly ms: Uint64; readonly seq: undefined } |
 interface Request {
   readonly id: RequestedId;
   readonly idPosition: number;
-  readonly mayCreate: boolean;
+  readonly mayCreateStream: boolean;
   /** The trimming options. Undefined if `*` directly follows the key. */
-  readonly options: TrimOptions | undefined;
-  readonly sender: IdempotencyOption | undefined;
+  readonly trimOptions: TrimOptions | undefined;
+  readonly idempotency: IdempotencyOption | undefined;
 }
 
 export const xadd = command(
@@ -76,15 +76,16 @@ export const xadd = command(
   (ctx, argv) => {
     const request = parse(ctx, argv);
     const key = argv[1];
-    let stream = writeStream(ctx, key);
-    if (stream === undefined && !request.mayCreate) return null;
-    const message = request.sender && identify(request.sender, argv.slice(request.idPosition + 1));
-    const original = message && stream && findOriginal(ctx, stream, { message, id: request.id });
+    let stream = lookUpStreamForWrite(ctx, key);
+    if (stream === undefined && !request.mayCreateStream) return null;
+    const message =
+      request.idempotency && identifyMessage(request.idempotency, argv.slice(request.idPosition + 1));
+    const original = message && stream && findOriginalEntryId(ctx, stream, { message, id: request.id });
     if (original !== undefined) return replyToDuplicate(ctx, argv, request, original);
     const lastId = stream?.lastId;
     const id = chooseId(ctx, lastId, request.id);
     if (stream === undefined) {
-      stream = Stream.under(ctx.config);
+      stream = Stream.withConfig(ctx.config);
       ctx.db.put(key, stream);
     }
     if (message !== undefined) recordMessage(stream, message, id);
@@ -93,33 +94,33 @@ export const xadd = command(
 );
 
 function parse(ctx: Context, argv: Argv): Request {
-  let options: TrimOptions | undefined;
-  let sender: IdempotencyOption | undefined;
-  let mayCreate = true;
+  let trimOptions: TrimOptions | undefined;
+  let idempotency: IdempotencyOption | undefined;
+  let mayCreateStream = true;
   let at = 2;
   while (at < argv.length) {
     const argument = arg(argv, at);
     if (argument === '*') break;
-    options ??= new TrimOptions(ctx);
-    const end = options.read(argv, at);
+    trimOptions ??= new TrimOptions(ctx);
+    const end = trimOptions.parseOption(argv, at);
     if (end > at) at = end;
     else if (isKeyword(argument, 'NOMKSTREAM')) {
-      mayCreate = false;
+      mayCreateStream = false;
       at++;
     } else {
-      const named = ctx.compat.addsIdempotently ? parseIdempotencyOption(argv, at, sender) : undefined;
+      const named = ctx.compat.addsIdempotently ? parseIdempotencyOption(argv, at, idempotency) : undefined;
       if (named === undefined) break;
-      sender = named;
-      at += named.words.length;
+      idempotency = named;
+      at += named.args.length;
     }
   }
   const id = at < argv.length ? parseRequestedId(arg(argv, at)) : undefined;
-  if (id !== undefined && sender !== undefined && !ctx.keyspace.isReplaying) throw ID_WITH_IDMP;
-  options?.check(false);
+  if (id !== undefined && idempotency !== undefined && !ctx.keyspace.isReplaying) throw ID_WITH_IDMP;
+  trimOptions?.check(false);
   const fieldCount = argv.length - at - 1;
   if (fieldCount < 2 || fieldCount % 2 !== 0) throw WRONG_ARITY;
   if (id !== undefined && id.seq === 0 && id.ms === 0) throw ID_ZERO;
-  return { id, idPosition: at, mayCreate, options, sender };
+  return { id, idPosition: at, mayCreateStream, trimOptions, idempotency };
 }
 
 /**
@@ -129,18 +130,18 @@ function parse(ctx: Context, argv: Argv): Request {
 function replyToDuplicate(
   ctx: Context,
   argv: Argv<-5>,
-  { sender, idPosition }: Request,
+  { idempotency, idPosition }: Request,
   original: StreamId,
 ): Reply {
   const text = formatStreamId(original);
   ctx.dirty++;
-  ctx.effect(argv[0], argv[1], ...(sender?.words ?? []), text, ...argv.slice(idPosition + 1));
+  ctx.effect(argv[0], argv[1], ...(idempotency?.args ?? []), text, ...argv.slice(idPosition + 1));
   return text;
 }
 
 function parseRequestedId(argument: ByteString): RequestedId {
   if (argument === '*') return undefined;
-  const ms = parseOpenStreamId(argument);
+  const ms = parseAutoSequenceId(argument);
   return ms === undefined ? idArg(argument) : { ms, seq: undefined };
 }
 
@@ -170,26 +171,26 @@ function chooseId(ctx: Context, lastId: StreamId | undefined, wanted: RequestedI
   return wanted;
 }
 
-interface Entry {
+interface AppendPlan {
   readonly request: Request;
   readonly stream: Stream;
   readonly id: StreamId;
 }
 
-function append(ctx: Context, argv: Argv<-5>, { request, stream, id }: Entry): Reply {
+function append(ctx: Context, argv: Argv<-5>, { request, stream, id }: AppendPlan): Reply {
   const key = argv[1];
   const { server } = ctx;
-  const { options, idPosition, sender } = request;
+  const { trimOptions, idPosition, idempotency } = request;
   stream.append(id, argv.slice(idPosition + 1));
   const text = formatStreamId(id);
   ctx.wrote('t', 'xadd', key);
-  const trim = options?.trim;
-  if (trim !== undefined && (options?.apply(stream) ?? 0) > 0) ctx.notify('t', 'xtrim', key);
+  const trim = trimOptions?.strategy;
+  if (trim !== undefined && (trimOptions?.apply(stream) ?? 0) > 0) ctx.notify('t', 'xtrim', key);
   server.waiting.markReady(ctx.db, key);
   if (!server.effects.hasListeners) return text;
-  if (options?.trim?.approximate === true) {
-    const mayCreate = request.mayCreate ? [] : ['NOMKSTREAM'];
-    const args = [...(sender?.words ?? []), ...options.exactTrimArgs(argv, stream)];
+  if (trimOptions?.strategy?.approximate === true) {
+    const mayCreate = request.mayCreateStream ? [] : ['NOMKSTREAM'];
+    const args = [...(idempotency?.args ?? []), ...trimOptions.exactTrimArgs(argv, stream)];
     ctx.effect(argv[0], key, ...mayCreate, ...args, text, ...argv.slice(idPosition + 1));
   } else if (request.id?.seq === undefined) {
     ctx.effect(...argv.slice(0, idPosition), text, ...argv.slice(idPosition + 1));

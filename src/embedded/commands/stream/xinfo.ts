@@ -1,8 +1,8 @@
 /** XINFO: details of a stream, its groups and their consumers. */
 
 import { EMPTY } from '../../../base/bytes.ts';
-import { NO_SUCH_KEY, oneLine, tooManyArguments } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { NO_SUCH_KEY, oneLine, subcommandSyntaxError } from '../../../base/error-reply.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../base/reply.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID, type Uint64 } from '../../../base/structs/stream-id.ts';
 import type { Differences } from '../../compat/difference.ts';
@@ -10,13 +10,13 @@ import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../keyspace/value/stream/pending-list.ts';
 import { radixNodeCount } from '../../keyspace/value/stream/radix.ts';
-import { readStream, type Stream } from '../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { entriesReply, entriesReverseReply } from './entry.ts';
 
 /**
@@ -25,10 +25,10 @@ import { entriesReply, entriesReverseReply } from './entry.ts';
  */
 const DEFAULT_COUNT = 10;
 /** The active time of a consumer that has never received an entry. */
-const NEVER = -1;
-const ALL = { from: MIN_STREAM_ID, to: MAX_STREAM_ID } as const;
+const NEVER_ACTIVE = -1;
+const FULL_RANGE = { from: MIN_STREAM_ID, to: MAX_STREAM_ID } as const;
 
-const row = {
+const baseSpec = {
   since: '5.0.0',
   group: 'stream',
   complexity: 'O(1)',
@@ -39,7 +39,7 @@ const row = {
 
 const streamSubcommand = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'stream',
     summary: 'Returns the state of a stream, optionally with its entries and consumer groups.',
     arity: -3,
@@ -50,8 +50,8 @@ const streamSubcommand = command(
     ],
   },
   (ctx, argv) => {
-    const stream = find(ctx, argv);
-    const count = fullCount(argv);
+    const stream = requireStream(ctx, argv);
+    const count = parseFullCount(argv);
     stream.producers.expireAll(ctx.nowMs());
     return count === undefined ? summaryReply(stream, ctx.compat) : fullReply(stream, count, ctx.compat);
   },
@@ -59,7 +59,7 @@ const streamSubcommand = command(
 
 const groupsSubcommand = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'groups',
     summary: 'Lists the consumer groups of a stream.',
     arity: 3,
@@ -67,14 +67,14 @@ const groupsSubcommand = command(
     history: ['7.0.0 The fields `entries-read` and `lag`.'],
   },
   (ctx, argv) => {
-    const stream = find(ctx, argv);
+    const stream = requireStream(ctx, argv);
     return [...stream.groups].map((group) => groupReply(stream, group, ctx.compat));
   },
 );
 
 const consumersSubcommand = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'consumers',
     summary: 'Lists the consumers of a group.',
     arity: 4,
@@ -83,7 +83,7 @@ const consumersSubcommand = command(
   },
   (ctx, argv) => {
     const [, , key, name] = argv;
-    const group = find(ctx, argv).group(name);
+    const group = requireStream(ctx, argv).group(name);
     if (group === undefined)
       throw new ErrorReply(oneLine(`NOGROUP No such consumer group '${name}' for key name '${key}'`));
     return [...group.consumers].map((consumer) => consumerReply(ctx, consumer));
@@ -99,7 +99,7 @@ const help = helpCommand('XINFO', { group: 'stream', acl: 'stream slow', since: 
   '    Show the state of the stream; FULL adds entries, groups and consumers.',
 ]);
 
-export const xinfo = container({
+export const xinfo = containerCommand({
   name: 'xinfo',
   summary: 'Returns details about streams, groups and consumers.',
   since: '5.0.0',
@@ -116,41 +116,44 @@ export const xinfo = container({
  * Returns how many entries FULL should show (0 means all), or undefined if FULL was not given.
  * @throws ErrorReply if the options are invalid
  */
-function fullCount(argv: Argv<-3>): number | undefined {
+function parseFullCount(argv: Argv<-3>): number | undefined {
   if (argv.length === 3) return undefined;
   if (!isKeyword(argv[3], 'FULL') || argv.length === 5 || argv.length > 6)
-    throw tooManyArguments('xinfo', argv[1]);
+    throw subcommandSyntaxError('xinfo', argv[1]);
   if (argv.length === 4) return DEFAULT_COUNT;
-  if (!isKeyword(argv[4], 'COUNT')) throw tooManyArguments('xinfo', argv[1]);
+  if (!isKeyword(argv[4], 'COUNT')) throw subcommandSyntaxError('xinfo', argv[1]);
   const count = integerArg(arg(argv, 5));
   return count < 0 ? DEFAULT_COUNT : count;
 }
 
-function find(ctx: Context, argv: Argv<-3>): Stream {
-  const stream = readStream(ctx, argv[2]);
+function requireStream(ctx: Context, argv: Argv<-3>): Stream {
+  const stream = lookUpStreamForRead(ctx, argv[2]);
   if (stream === undefined) throw NO_SUCH_KEY;
   return stream;
 }
 
 /** Builds a map reply from name-value pairs. */
-function map(...pairs: readonly (readonly [name: string, value: Reply])[]): MapReply {
+function mapReply(...pairs: readonly (readonly [name: string, value: Reply])[]): MapReply {
   return MapReply.of(pairs);
 }
 
-function stateOf(stream: Stream, { reportsProducers }: Differences): readonly (readonly [string, Reply])[] {
+function streamStateFields(
+  stream: Stream,
+  { reportsProducers }: Differences,
+): readonly (readonly [string, Reply])[] {
   return [
     ['length', stream.size],
     ['radix-tree-keys', stream.log.chunkCount],
     ['radix-tree-nodes', radixNodeCount(stream.log.chunkIds())],
     ['last-generated-id', formatStreamId(stream.lastId)],
     ['max-deleted-entry-id', formatStreamId(stream.maxDeletedId)],
-    ['entries-added', signed(stream.entriesAdded)],
+    ['entries-added', toSigned(stream.entriesAdded)],
     ['recorded-first-entry-id', formatStreamId(stream.firstId())],
-    ...(reportsProducers ? producersOf(stream) : []),
+    ...(reportsProducers ? producerFields(stream) : []),
   ];
 }
 
-function producersOf({ producers }: Stream): readonly (readonly [string, Reply])[] {
+function producerFields({ producers }: Stream): readonly (readonly [string, Reply])[] {
   return [
     ['idmp-duration', producers.durationSeconds],
     ['idmp-maxsize', producers.maxSize],
@@ -162,29 +165,29 @@ function producersOf({ producers }: Stream): readonly (readonly [string, Reply])
 }
 
 /** Redis prints its unsigned 64-bit counters as signed. */
-function signed(value: Uint64): Uint64 {
+function toSigned(value: Uint64): Uint64 {
   return typeof value === 'number' ? value : BigInt.asIntN(64, value);
 }
 
 function summaryReply(stream: Stream, compat: Differences): Reply {
-  return map(
-    ...stateOf(stream, compat),
+  return mapReply(
+    ...streamStateFields(stream, compat),
     ['groups', stream.groupCount],
-    ['first-entry', entriesReply(stream.log, { ...ALL, count: 1 })[0] ?? null],
-    ['last-entry', entriesReverseReply(stream.log, { ...ALL, count: 1 })[0] ?? null],
+    ['first-entry', entriesReply(stream.log, { ...FULL_RANGE, count: 1 })[0] ?? null],
+    ['last-entry', entriesReverseReply(stream.log, { ...FULL_RANGE, count: 1 })[0] ?? null],
   );
 }
 
 function fullReply(stream: Stream, count: number, compat: Differences): Reply {
-  return map(
-    ...stateOf(stream, compat),
-    ['entries', entriesReply(stream.log, { ...ALL, count })],
+  return mapReply(
+    ...streamStateFields(stream, compat),
+    ['entries', entriesReply(stream.log, { ...FULL_RANGE, count })],
     ['groups', [...stream.groups].map((group) => fullGroupReply({ stream, group, compat }, count))],
   );
 }
 
 function groupReply(stream: Stream, group: ConsumerGroup, compat: Differences): Reply {
-  return map(
+  return mapReply(
     ['name', group.name],
     ['consumers', group.consumers.size],
     ['pending', group.pending.size],
@@ -196,8 +199,8 @@ function groupReply(stream: Stream, group: ConsumerGroup, compat: Differences): 
 
 function consumerReply(ctx: Context, { name, pending, seenAtMs, activeAtMs }: Consumer): Reply {
   const since = (atMs: number): number => Math.max(0, ctx.nowMs() - atMs);
-  const inactive = activeAtMs === undefined ? NEVER : since(activeAtMs);
-  return map(
+  const inactive = activeAtMs === undefined ? NEVER_ACTIVE : since(activeAtMs);
+  return mapReply(
     ['name', name],
     ['pending', pending.size],
     ['idle', since(seenAtMs)],
@@ -213,39 +216,44 @@ interface GroupContext {
 }
 
 function fullGroupReply({ stream, group, compat }: GroupContext, count: number): Reply {
-  return map(
+  return mapReply(
     ['name', group.name],
     ['last-delivered-id', formatStreamId(group.lastId)],
     ['entries-read', group.entriesRead ?? null],
     ['lag', stream.lagOf(group, compat) ?? null],
     ['pel-count', group.pending.size],
-    ...(compat.reportsReleasedEntries ? ([['nacked-count', group.released.size]] as const) : []),
-    ['pending', firstOf(group.pending, count).map((nack) => nackReply(nack, [nack.consumer?.name ?? EMPTY]))],
+    ...(compat.reportsReleasedEntries ? ([['nacked-count', group.releasedEntries.size]] as const) : []),
+    [
+      'pending',
+      firstPendingEntries(group.pending, count).map((nack) =>
+        nackReply(nack, [nack.consumer?.name ?? EMPTY]),
+      ),
+    ],
     ['consumers', [...group.consumers].map((consumer) => fullConsumerReply(consumer, count, compat))],
   );
 }
 
 function fullConsumerReply(
-  { name, seenAtMs, activeAtMs = NEVER, pending }: Consumer,
+  { name, seenAtMs, activeAtMs = NEVER_ACTIVE, pending }: Consumer,
   count: number,
   { reportsConsumerActiveTime }: Differences,
 ): Reply {
-  return map(
+  return mapReply(
     ['name', name],
     ['seen-time', seenAtMs],
     ...(reportsConsumerActiveTime ? ([['active-time', activeAtMs]] as const) : []),
     ['pel-count', pending.size],
-    ['pending', firstOf(pending, count).map((nack) => nackReply(nack, []))],
+    ['pending', firstPendingEntries(pending, count).map((nack) => nackReply(nack, []))],
   );
 }
 
 function nackReply(nack: Nack, owner: readonly Reply[]): Reply {
-  workMeter.need(2 * BYTES.tuple + BYTES.object);
+  allocationMeter.reserveOrThrow(2 * ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.object);
   return [formatStreamId(nack), ...owner, nack.deliveredAtMs, nack.deliveryCount];
 }
 
 /** Returns the first `count` pending entries, or all of them if `count` is 0. */
-function firstOf(pending: Iterable<Nack>, count: number): readonly Nack[] {
+function firstPendingEntries(pending: Iterable<Nack>, count: number): readonly Nack[] {
   const first: Nack[] = [];
   for (const nack of pending) {
     first.push(nack);

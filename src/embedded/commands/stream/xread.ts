@@ -15,7 +15,7 @@ import { Block } from '../../core/command/outcome.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { formatStreamId } from '../../keyspace/value/stream/id.ts';
-import { readStream, Stream } from '../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead, Stream } from '../../keyspace/value/stream/stream.ts';
 import { entriesReply, perStreamReply } from './entry.ts';
 import { idArg } from './id.ts';
 import { type ReadRequest, readRequest } from './request.ts';
@@ -61,10 +61,10 @@ export const xread = command(
  */
 function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamId[] {
   return ids.map((id, i) => {
-    const stream = readStream(ctx, keys[i] as (typeof keys)[number]);
+    const stream = lookUpStreamForRead(ctx, keys[i] as (typeof keys)[number]);
     if (id === '$') return stream?.lastId ?? MIN_STREAM_ID;
     if (id === '>') throw NEW_ONLY_IN_GROUPS;
-    if (id === '+' && ctx.compat.readsLastEntry) return beforeLast(ctx, stream);
+    if (id === '+' && ctx.compat.readsLastEntry) return idBeforeLastEntry(ctx, stream);
     return idArg(id);
   });
 }
@@ -73,7 +73,7 @@ function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamI
  * Resolves XREAD's `+` to the ID just before the last entry. If the most recently added entry was deleted, Redis 8
  * reads the last remaining entry, but Valkey reads nothing.
  */
-function beforeLast(ctx: Context, stream: Stream | undefined): StreamId {
+function idBeforeLastEntry(ctx: Context, stream: Stream | undefined): StreamId {
   const last = ctx.compat.findsLastRemainingEntry ? stream?.log.lastId() : stream?.lastId;
   return (last && previousStreamId(last)) ?? stream?.lastId ?? MIN_STREAM_ID;
 }

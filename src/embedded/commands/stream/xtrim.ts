@@ -15,7 +15,7 @@ import type { Config } from '../../core/parameter/config.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { formatStreamId } from '../../keyspace/value/stream/id.ts';
-import { type Stream, writeStream } from '../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForWrite, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { idArg } from './id.ts';
 
 const MAXLEN_AND_MINID = new ErrorReply(
@@ -30,38 +30,38 @@ const NEGATIVE_LENGTH = new ErrorReply('ERR The MAXLEN argument must be >= 0.');
 const NEGATIVE_LIMIT = new ErrorReply('ERR The LIMIT argument must be >= 0.');
 
 /** The maximum number of chunks that an approximate trim removes if LIMIT is not given. */
-const CHUNKS_PER_TRIM = 100;
+const DEFAULT_CHUNKS_PER_TRIM = 100;
 /** The default LIMIT, in entries, when `stream-node-max-entries` is 0 (unlimited). */
 const UNBOUNDED_CHUNK_LIMIT = 10_000;
 const MAX_DEFAULT_LIMIT = 1_000_000;
 
-const POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
+const REFERENCE_POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
 /**
  * How a deletion treats the references that consumer groups hold to an entry. KEEPREF leaves them, DELREF removes them
  * too, and ACKED only deletes entries that every group has read and acknowledged.
  */
-export type Policy = (typeof POLICIES)[number];
-export const POLICY_SYNTAX = `condition!one(${POLICIES.join('|')})`;
+export type ReferencePolicy = (typeof REFERENCE_POLICIES)[number];
+export const POLICY_SYNTAX = `condition!one(${REFERENCE_POLICIES.join('|')})`;
 
 /** Returns the policy that an argument names, if any. */
-export function parsePolicy(argument: ByteString | undefined): Policy | undefined {
-  return POLICIES.find((name) => isKeyword(argument, name));
+export function parsePolicy(argument: ByteString | undefined): ReferencePolicy | undefined {
+  return REFERENCE_POLICIES.find((name) => isKeyword(argument, name));
 }
 
 /** Which entries to keep. */
-export interface Trim {
+export interface TrimStrategy {
   /** The number of newest entries to keep (MAXLEN), or the lowest ID to keep (MINID). */
-  readonly keep: number | StreamId;
+  readonly threshold: number | StreamId;
   readonly approximate: boolean;
   /** The index of the threshold argument in the request. */
-  readonly position: number;
+  readonly thresholdIndex: number;
 }
 
 /** Parses the trimming options one at a time, and applies them. */
 export class TrimOptions {
-  trim: Trim | undefined;
+  strategy: TrimStrategy | undefined;
   limit: number | undefined;
-  policy: Policy | undefined;
+  policy: ReferencePolicy | undefined;
   readonly #ctx: Context;
   /** The last entry that an ACKED trim removed. */
   #lastRemoved: StreamId | undefined;
@@ -74,7 +74,7 @@ export class TrimOptions {
    * Parses the option at index `at`. Returns the index after it, or `at` if it is not a trimming option.
    * @throws ErrorReply if the option's value is invalid
    */
-  read(argv: Argv, at: number): number {
+  parseOption(argv: Argv, at: number): number {
     const argument = arg(argv, at);
     const hasValue = at + 1 < argv.length;
     if (hasValue && (isKeyword(argument, 'MAXLEN') || isKeyword(argument, 'MINID')))
@@ -90,27 +90,27 @@ export class TrimOptions {
    * @throws ErrorReply if they conflict
    */
   check(mustTrim: boolean): void {
-    if (this.trim === undefined && (this.limit ?? 0) !== 0) throw LIMIT_WITHOUT_STRATEGY;
-    if (this.trim === undefined && mustTrim) throw NO_STRATEGY;
+    if (this.strategy === undefined && (this.limit ?? 0) !== 0) throw LIMIT_WITHOUT_STRATEGY;
+    if (this.strategy === undefined && mustTrim) throw NO_STRATEGY;
     // Some Redis versions leave LIMIT in the command when they propagate an approximate trim as an exact one.
-    if (this.limit !== undefined && this.trim?.approximate !== true && !this.#ctx.keyspace.isReplaying)
+    if (this.limit !== undefined && this.strategy?.approximate !== true && !this.#ctx.keyspace.isReplaying)
       throw LIMIT_EXACT;
   }
 
   /** Trims the stream and returns how many entries were removed. */
   apply(stream: Stream): number {
-    if (this.trim === undefined) return 0;
-    const { keep, approximate } = this.trim;
+    if (this.strategy === undefined) return 0;
+    const { threshold, approximate } = this.strategy;
     const limit = approximate ? (this.limit ?? defaultLimit(this.#ctx.config)) : 0;
     const isPlain = this.policy === undefined || this.policy === 'KEEPREF';
     const options = {
       approximate,
       limit,
-      mayRemove: isPlain ? undefined : (id: StreamId) => this.#release(stream, id),
+      mayRemove: isPlain ? undefined : (id: StreamId) => this.#applyReferencePolicy(stream, id),
     };
-    return typeof keep === 'number'
-      ? stream.log.trimToLength(keep, options)
-      : stream.log.trimBefore(keep, options);
+    return typeof threshold === 'number'
+      ? stream.log.trimToLength(threshold, options)
+      : stream.log.trimBefore(threshold, options);
   }
 
   /**
@@ -119,18 +119,23 @@ export class TrimOptions {
    * entries that it removed.
    */
   exactTrimArgs(argv: Argv, stream: Stream): readonly string[] {
-    const { keep, position } = this.trim as Trim;
+    const { threshold: keep, thresholdIndex } = this.strategy as TrimStrategy;
     if (this.policy === 'ACKED') {
       const end = this.#lastRemoved === undefined ? MIN_STREAM_ID : nextStreamId(this.#lastRemoved);
       return ['MINID', '=', formatStreamId(end ?? MAX_STREAM_ID), this.policy];
     }
     const firstKept = stream.size === 0 ? MAX_STREAM_ID : stream.firstId();
     const threshold = typeof keep === 'number' ? String(stream.size) : formatStreamId(firstKept);
-    return [arg(argv, position - 2), '=', threshold, ...(this.policy === undefined ? [] : [this.policy])];
+    return [
+      arg(argv, thresholdIndex - 2),
+      '=',
+      threshold,
+      ...(this.policy === undefined ? [] : [this.policy]),
+    ];
   }
 
   /** Applies DELREF or ACKED to an entry, and returns whether it may be removed. */
-  #release(stream: Stream, id: StreamId): boolean {
+  #applyReferencePolicy(stream: Stream, id: StreamId): boolean {
     if (this.policy === 'DELREF') for (const group of stream.groups) group.acknowledge(id);
     else if (stream.isReferenced(id)) return false;
     this.#lastRemoved = id;
@@ -144,15 +149,15 @@ export class TrimOptions {
   }
 
   #readThreshold(argv: Argv, at: number): number {
-    if (this.trim !== undefined) throw MAXLEN_AND_MINID;
+    if (this.strategy !== undefined) throw MAXLEN_AND_MINID;
     const mark = arg(argv, at + 1);
     const isMarked = at + 2 < argv.length && (mark === '~' || mark === '=');
-    const position = isMarked ? at + 2 : at + 1;
-    const keep = isKeyword(arg(argv, at), 'MAXLEN')
-      ? lengthArg(arg(argv, position))
-      : idArg(arg(argv, position));
-    this.trim = { keep, approximate: isMarked && mark === '~', position };
-    return position + 1;
+    const thresholdIndex = isMarked ? at + 2 : at + 1;
+    const threshold = isKeyword(arg(argv, at), 'MAXLEN')
+      ? lengthArg(arg(argv, thresholdIndex))
+      : idArg(arg(argv, thresholdIndex));
+    this.strategy = { threshold, approximate: isMarked && mark === '~', thresholdIndex };
+    return thresholdIndex + 1;
   }
 }
 
@@ -163,7 +168,7 @@ function lengthArg(text: ByteString): number {
 }
 
 function defaultLimit(config: Config): number {
-  const limit = CHUNKS_PER_TRIM * config['stream-node-max-entries'];
+  const limit = DEFAULT_CHUNKS_PER_TRIM * config['stream-node-max-entries'];
   return limit > 0 ? Math.min(limit, MAX_DEFAULT_LIMIT) : UNBOUNDED_CHUNK_LIMIT;
 }
 
@@ -185,12 +190,12 @@ export const xtrim = command(
   (ctx, argv) => {
     const options = new TrimOptions(ctx);
     for (let at = 2; at < argv.length; ) {
-      const end = options.read(argv, at);
+      const end = options.parseOption(argv, at);
       if (end === at) throw SYNTAX;
       at = end;
     }
     options.check(true);
-    const stream = writeStream(ctx, argv[1]);
+    const stream = lookUpStreamForWrite(ctx, argv[1]);
     return stream === undefined ? 0 : trim(ctx, argv, options, stream);
   },
 );
@@ -200,6 +205,7 @@ function trim(ctx: Context, argv: Argv<-4>, options: TrimOptions, stream: Stream
   if (removed === 0) return 0;
   const key = argv[1];
   ctx.wrote('t', 'xtrim', key, removed);
-  if (options.trim?.approximate === true) ctx.effect(argv[0], key, ...options.exactTrimArgs(argv, stream));
+  if (options.strategy?.approximate === true)
+    ctx.effect(argv[0], key, ...options.exactTrimArgs(argv, stream));
   return removed;
 }

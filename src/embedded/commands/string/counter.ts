@@ -1,7 +1,7 @@
 /** The counter commands: INCR, DECR, INCRBY, DECRBY and INCRBYFLOAT. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { NOT_FLOAT, NOT_INTEGER } from '../../../base/error-reply.ts';
-import { addFloatTexts } from '../../../base/number/long-double.ts';
+import { addFloatStrings } from '../../../base/number/long-double.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { int64Arg } from '../../core/command/argument.ts';
@@ -10,7 +10,7 @@ import { addInt64 } from '../../core/command/int64.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { integerOf, textOf, writeString } from '../../keyspace/value/string.ts';
+import { integerOf, lookUpStringForWrite, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 
 const OVERFLOW = new ErrorReply('ERR increment or decrement would overflow');
@@ -18,7 +18,7 @@ const DECREMENT_OVERFLOW = new ErrorReply('ERR decrement would overflow');
 const NOT_FINITE = new ErrorReply('ERR increment would produce NaN or Infinity');
 const INT64_MIN = -(1n << 63n);
 
-const row = {
+const baseSpec = {
   group: 'string',
   complexity: 'O(1)',
   flags: 'write denyoom fast',
@@ -28,7 +28,7 @@ const row = {
 
 export const incr = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'incr',
     summary: 'Increments the integer at a key by one. A missing key counts as 0.',
     since: '1.0.0',
@@ -36,12 +36,12 @@ export const incr = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => add(ctx, argv[1], 1),
+  (ctx, argv) => incrementBy(ctx, argv[1], 1),
 );
 
 export const decr = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'decr',
     summary: 'Decrements the integer at a key by one. A missing key counts as 0.',
     since: '1.0.0',
@@ -49,12 +49,12 @@ export const decr = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => add(ctx, argv[1], -1),
+  (ctx, argv) => incrementBy(ctx, argv[1], -1),
 );
 
 export const incrby = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'incrby',
     summary: 'Increments the integer at a key by an amount. A missing key counts as 0.',
     since: '1.0.0',
@@ -62,12 +62,12 @@ export const incrby = command(
     syntax: 'key increment',
     reply: 'integer',
   },
-  (ctx, argv) => add(ctx, argv[1], int64Arg(argv[2])),
+  (ctx, argv) => incrementBy(ctx, argv[1], int64Arg(argv[2])),
 );
 
 export const decrby = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'decrby',
     summary: 'Decrements the integer at a key by an amount. A missing key counts as 0.',
     since: '1.0.0',
@@ -78,7 +78,7 @@ export const decrby = command(
   (ctx, argv) => {
     const decrement = int64Arg(argv[2]);
     if (decrement === INT64_MIN) throw DECREMENT_OVERFLOW;
-    return add(ctx, argv[1], -decrement);
+    return incrementBy(ctx, argv[1], -decrement);
   },
 );
 
@@ -86,8 +86,8 @@ export const decrby = command(
  * Adds to the integer at a key. Safe integers are stored as numbers and larger ones as strings. OBJECT ENCODING reports
  * `int` for both.
  */
-function add(ctx: Context, key: ByteString, increment: number | bigint): Reply {
-  const existing = writeString(ctx, key);
+function incrementBy(ctx: Context, key: ByteString, increment: number | bigint): Reply {
+  const existing = lookUpStringForWrite(ctx, key);
   const before = existing === undefined ? 0 : integerOf(existing);
   if (before === undefined) throw NOT_INTEGER;
   const sum = addInt64(before, increment);
@@ -99,7 +99,7 @@ function add(ctx: Context, key: ByteString, increment: number | bigint): Reply {
 
 export const incrbyfloat = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'incrbyfloat',
     summary: 'Increments the number at a key by a floating-point amount. A missing key counts as 0.',
     since: '2.6.0',
@@ -109,8 +109,8 @@ export const incrbyfloat = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const existing = writeString(ctx, key);
-    const result = addFloatTexts(existing === undefined ? bytes('0') : textOf(existing), argv[2]);
+    const existing = lookUpStringForWrite(ctx, key);
+    const result = addFloatStrings(existing === undefined ? bytes('0') : textOf(existing), argv[2]);
     if (result.kind === 'not-finite') throw NOT_FINITE;
     if (result.kind !== 'sum') throw NOT_FLOAT;
     const sum = result.text;

@@ -8,11 +8,11 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
-import { expectString, isString, readString, textOf } from '../../keyspace/value/string.ts';
+import { expectString, isString, lookUpStringForRead, textOf } from '../../keyspace/value/string.ts';
 import { type Condition, meetsCondition } from './condition.ts';
-import { expireAt, GETEX_OPTIONS, OPTION, readOptions } from './option.ts';
+import { GETEX_OPTIONS, OPTION, parseExpireAtMs, readOptions } from './option.ts';
 
-const row = {
+const baseSpec = {
   group: 'string',
   since: '6.2.0',
   complexity: 'O(1)',
@@ -22,7 +22,7 @@ const row = {
 
 export const getdel = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getdel',
     summary: 'Returns the string value of a key and deletes the key.',
     arity: 2,
@@ -31,16 +31,16 @@ export const getdel = command(
     reply: 'string?',
   },
   (ctx, argv) => {
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     if (value === undefined) return null;
-    remove(ctx, argv[1]);
+    deleteKey(ctx, argv[1]);
     return textOf(value);
   },
 );
 
 export const delifeq = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'delifeq',
     summary: 'Deletes a key if its string value equals the given value.',
     since: '',
@@ -53,7 +53,7 @@ export const delifeq = command(
   (ctx, argv) => {
     const value = expectString(ctx.db.write(argv[1]));
     if (value === undefined || textOf(value) !== argv[2]) return 0;
-    remove(ctx, argv[1]);
+    deleteKey(ctx, argv[1]);
     return 1;
   },
 );
@@ -63,7 +63,7 @@ const UNKNOWN_CONDITION = new ErrorReply('ERR Invalid condition. Use IFEQ, IFNE,
 
 export const delex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'delex',
     summary: 'Deletes a key, optionally only if its value or digest meets a condition.',
     complexity: 'O(1), and O(n) for a digest, where n is the length of the string',
@@ -85,14 +85,14 @@ export const delex = command(
       if (condition === undefined) throw UNKNOWN_CONDITION;
       if (!meetsCondition(value, condition, wanted)) return 0;
     }
-    remove(ctx, key);
+    deleteKey(ctx, key);
     return 1;
   },
 );
 
 export const getex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getex',
     summary: 'Returns the string value of a key and sets or removes its expiry.',
     arity: -2,
@@ -102,10 +102,10 @@ export const getex = command(
   },
   (ctx, argv) => {
     const options = readOptions(argv, 2, GETEX_OPTIONS);
-    if (ctx.compat.checksTimeOfGetexFirst) expireAt(ctx, argv, options, 'getex');
-    const value = readString(ctx, argv[1]);
+    if (ctx.compat.checksTimeOfGetexFirst) parseExpireAtMs(ctx, argv, options, 'getex');
+    const value = lookUpStringForRead(ctx, argv[1]);
     if (value === undefined) return null;
-    const atMs = expireAt(ctx, argv, options, 'getex');
+    const atMs = parseExpireAtMs(ctx, argv, options, 'getex');
     if (atMs !== undefined) {
       if (atMs <= ctx.nowMs()) deleteExpiredKey(ctx, argv[1]);
       else expire(ctx, argv[1], atMs);
@@ -117,7 +117,7 @@ export const getex = command(
   },
 );
 
-function remove(ctx: Context, key: ByteString): void {
+function deleteKey(ctx: Context, key: ByteString): void {
   ctx.db.delete(key);
   ctx.wrote('g', 'del', key);
   ctx.effect('DEL', key);

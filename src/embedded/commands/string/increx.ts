@@ -26,7 +26,7 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
-import { integerOf, type StringValue, textOf, writeString } from '../../keyspace/value/string.ts';
+import { integerOf, lookUpStringForWrite, type StringValue, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 
 const CROSSED_BOUNDS = new ErrorReply("ERR LBOUND can't be greater than UBOUND");
@@ -52,7 +52,7 @@ interface Options {
   saturates?: true;
   /** The ENX option: an existing TTL is kept. */
   keepsTtl?: true;
-  lifetime?: { readonly option: string; readonly time: ByteString } | 'persist';
+  expiry?: { readonly option: string; readonly time: ByteString } | 'persist';
 }
 
 /** The outcome of an increment. `stored` is undefined if the result would be out of bounds. */
@@ -79,12 +79,14 @@ export const increx = command(
   (ctx, argv) => {
     const key = argv[1];
     const options = parseOptions(argv);
-    const { increment = 1, lifetime, keepsTtl } = options;
+    const { increment = 1, expiry, keepsTtl } = options;
     const isFloat = typeof increment === 'object';
-    const step = isFloat ? floatStep(increment, options) : integerStep(increment, options);
-    if (keepsTtl && lifetime === undefined) throw ENX_WITHOUT_EXPIRY;
+    const step = isFloat
+      ? createFloatIncrementer(increment, options)
+      : createIntegerIncrementer(increment, options);
+    if (keepsTtl && expiry === undefined) throw ENX_WITHOUT_EXPIRY;
     const wantedAtMs = expireTimeOf(ctx, options);
-    const existing = writeString(ctx, key);
+    const existing = lookUpStringForWrite(ctx, key);
     const { reply, stored } = step(existing);
     if (stored === undefined) return reply;
     const atMs = keepsTtl && ctx.db.expiryOf(key) !== undefined ? undefined : wantedAtMs;
@@ -95,7 +97,7 @@ export const increx = command(
     }
     ctx.db.put(key, stored);
     ctx.wrote('$', isFloat ? 'incrbyfloat' : 'incrby', key);
-    ctx.effect('SET', key, textOf(stored), ...applyTtl(ctx, key, lifetime === 'persist' ? lifetime : atMs));
+    ctx.effect('SET', key, textOf(stored), ...applyTtl(ctx, key, expiry === 'persist' ? expiry : atMs));
     return reply;
   },
 );
@@ -112,10 +114,10 @@ function applyTtl(ctx: Context, key: ByteString, atMs: number | 'persist' | unde
   return ['PXAT', String(millisecondsReply(atMs))];
 }
 
-function expireTimeOf(ctx: Context, { lifetime }: Options): number | undefined {
-  if (typeof lifetime !== 'object') return undefined;
-  const form = TIME_FORMS.get(lifetime.option) ?? EX;
-  return positiveExpireTimeArg(lifetime.time, form, { nowMs: ctx.nowMs(), commandName: 'increx' });
+function expireTimeOf(ctx: Context, { expiry }: Options): number | undefined {
+  if (typeof expiry !== 'object') return undefined;
+  const form = TIME_FORMS.get(expiry.option) ?? EX;
+  return positiveExpireTimeArg(expiry.time, form, { nowMs: ctx.nowMs(), commandName: 'increx' });
 }
 
 function parseOptions(argv: Argv): Options {
@@ -123,8 +125,8 @@ function parseOptions(argv: Argv): Options {
   for (let at = 2; at < argv.length; at++) {
     const option = arg(argv, at).toUpperCase();
     if (option === 'SATURATE' && !options.saturates) options.saturates = true;
-    else if (option === 'ENX' && !options.keepsTtl && options.lifetime !== 'persist') options.keepsTtl = true;
-    else if (option === 'PERSIST' && !options.keepsTtl && !options.lifetime) options.lifetime = 'persist';
+    else if (option === 'ENX' && !options.keepsTtl && options.expiry !== 'persist') options.keepsTtl = true;
+    else if (option === 'PERSIST' && !options.keepsTtl && !options.expiry) options.expiry = 'persist';
     else if (++at < argv.length) parseOptionWithValue(options, option, arg(argv, at));
     else throw SYNTAX;
   }
@@ -133,8 +135,7 @@ function parseOptions(argv: Argv): Options {
 
 function parseOptionWithValue(options: Options, option: string, value: ByteString): void {
   if ((option === 'LBOUND' || option === 'UBOUND') && options[option] === undefined) options[option] = value;
-  else if (TIME_FORMS.has(option) && options.lifetime === undefined)
-    options.lifetime = { option, time: value };
+  else if (TIME_FORMS.has(option) && options.expiry === undefined) options.expiry = { option, time: value };
   else if (option === 'BYINT' && options.increment === undefined)
     options.increment = parseInteger(value, 'Increment');
   else if (option === 'BYFLOAT' && options.increment === undefined) {
@@ -157,7 +158,7 @@ function parseFloat80(text: ByteString, name: string): LongDouble {
 }
 
 /** Validates the bounds, and returns the function that applies an integer increment to the stored value. */
-function integerStep(
+function createIntegerIncrementer(
   increment: number | bigint,
   { LBOUND, UBOUND, saturates }: Options,
 ): (existing: StringValue | undefined) => IncrementResult {
@@ -169,21 +170,21 @@ function integerStep(
     if (before === undefined) throw NOT_INTEGER;
     const sum = addInt64(before, increment);
     if (sum !== undefined && sum >= lower && sum <= upper)
-      return { reply: [sum, increment], stored: storedInteger(sum) };
+      return { reply: [sum, increment], stored: toStoredInteger(sum) };
     if (!saturates) return { reply: [before, 0], stored: undefined };
     const bound = (sum === undefined ? increment > 0 : sum > upper) ? upper : lower;
     const applied = parseInt64(bytes(String(BigInt(bound) - BigInt(before))));
     if (applied === undefined) throw new ErrorReply('ERR applied increment would overflow');
-    return { reply: [bound, applied], stored: storedInteger(bound) };
+    return { reply: [bound, applied], stored: toStoredInteger(bound) };
   };
 }
 
-function storedInteger(value: number | bigint): StringValue {
+function toStoredInteger(value: number | bigint): StringValue {
   return typeof value === 'number' ? value : bytes(String(value));
 }
 
-/** Like `integerStep`, with the 80-bit arithmetic of INCRBYFLOAT. */
-function floatStep(
+/** Like `createIntegerIncrementer`, with the 80-bit arithmetic of INCRBYFLOAT. */
+function createFloatIncrementer(
   increment: BinaryFloat,
   { LBOUND, UBOUND, saturates }: Options,
 ): (existing: StringValue | undefined) => IncrementResult {
@@ -199,17 +200,17 @@ function floatStep(
     const isAbove = sum === undefined ? !increment.negative : compareLongDoubles(sum, upper) > 0;
     const fits = sum !== undefined && !isAbove && compareLongDoubles(sum, lower) >= 0;
     if (!fits && !saturates)
-      return { reply: [formatLongDouble(before), ZERO].map(decimal), stored: undefined };
+      return { reply: [formatLongDouble(before), ZERO].map(decimalReply), stored: undefined };
     const after = fits ? sum : isAbove ? upper : lower;
     const applied = addLongDouble(after, { ...before, negative: !before.negative });
     if (applied === undefined || typeof after === 'string')
       throw new ErrorReply('ERR applied increment would be Infinity');
     const text = formatLongDouble(after);
     const stored = parseInt64(text) === undefined ? text : new StringBuffer(text, { computed: true });
-    return { reply: [text, formatLongDouble(applied)].map(decimal), stored };
+    return { reply: [text, formatLongDouble(applied)].map(decimalReply), stored };
   };
 }
 
-function decimal(text: ByteString): Double {
+function decimalReply(text: ByteString): Double {
   return new Double(Number(text), text);
 }

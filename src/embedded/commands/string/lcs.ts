@@ -43,31 +43,36 @@ export const lcs = command(
     const a = textOf(first);
     const b = textOf(second);
     checkSize(ctx, a, b);
-    if (options.length) return lengthOnly(a, b);
-    const found = backtrack(a, b, lengthTable(a, b));
-    return options.indexes ? matchesReply(found, options) : found.text;
+    if (options.wantsLength) return computeLcsLength(a, b);
+    const found = backtrack(a, b, buildLengthTable(a, b));
+    return options.wantsIndexes ? matchesReply(found, options) : found.text;
   },
 );
 
 interface Options {
-  length: boolean;
-  indexes: boolean;
+  wantsLength: boolean;
+  wantsIndexes: boolean;
   withMatchLength: boolean;
   minMatchLength: number;
 }
 
 function readOptions(argv: Argv): Options {
-  const options: Options = { length: false, indexes: false, withMatchLength: false, minMatchLength: 0 };
+  const options: Options = {
+    wantsLength: false,
+    wantsIndexes: false,
+    withMatchLength: false,
+    minMatchLength: 0,
+  };
   for (let i = 3; i < argv.length; i++) {
     const argument = arg(argv, i);
-    if (isKeyword(argument, 'IDX')) options.indexes = true;
-    else if (isKeyword(argument, 'LEN')) options.length = true;
+    if (isKeyword(argument, 'IDX')) options.wantsIndexes = true;
+    else if (isKeyword(argument, 'LEN')) options.wantsLength = true;
     else if (isKeyword(argument, 'WITHMATCHLEN')) options.withMatchLength = true;
     else if (isKeyword(argument, 'MINMATCHLEN') && i + 1 < argv.length)
       options.minMatchLength = Math.max(0, integerArg(arg(argv, ++i)));
     else throw SYNTAX;
   }
-  if (options.length && options.indexes) throw LENGTH_AND_INDEXES;
+  if (options.wantsLength && options.wantsIndexes) throw LENGTH_AND_INDEXES;
   return options;
 }
 
@@ -78,9 +83,9 @@ function checkSize(ctx: Context, a: ByteString, b: ByteString): void {
 
 /**
  * Builds the dynamic programming table. Cell (i, j), at index i * (b.length + 1) + j, is the LCS length of the first i
- * bytes of `a` and the first j bytes of `b`.
+ * bytes of `startInA` and the first j bytes of `startInB`.
  */
-function lengthTable(a: ByteString, b: ByteString): Uint32Array {
+function buildLengthTable(a: ByteString, b: ByteString): Uint32Array {
   const width = b.length + 1;
   const table = new Uint32Array((a.length + 1) * width);
   for (let i = 1; i <= a.length; i++) {
@@ -95,7 +100,7 @@ function lengthTable(a: ByteString, b: ByteString): Uint32Array {
 }
 
 /** Computes only the length, which needs just one row of the table at a time. */
-function lengthOnly(a: ByteString, b: ByteString): number {
+function computeLcsLength(a: ByteString, b: ByteString): number {
   const row = new Uint32Array(b.length + 1);
   for (let i = 0; i < a.length; i++) {
     const byte = a.charCodeAt(i);
@@ -111,8 +116,8 @@ function lengthOnly(a: ByteString, b: ByteString): number {
 
 /** A run of bytes that both strings share: where it starts in each, and its length. */
 interface Match {
-  readonly a: number;
-  readonly b: number;
+  readonly startInA: number;
+  readonly startInB: number;
   readonly length: number;
 }
 
@@ -137,7 +142,7 @@ function backtrack(a: ByteString, b: ByteString, table: Uint32Array): LcsResult 
       if (i > 0 && j > 0) continue;
     }
     if (run > 0) {
-      matches.push({ a: i, b: j, length: run });
+      matches.push({ startInA: i, startInB: j, length: run });
       text = a.slice(i, i + run) + text;
       run = 0;
     }
@@ -150,11 +155,11 @@ function backtrack(a: ByteString, b: ByteString, table: Uint32Array): LcsResult 
 
 function matchesReply(found: LcsResult, options: Options): Reply {
   const matches: Reply[] = [];
-  for (const { a, b, length } of found.matches) {
+  for (const { startInA, startInB, length } of found.matches) {
     if (length < options.minMatchLength) continue;
     const ranges: Reply[] = [
-      [a, a + length - 1],
-      [b, b + length - 1],
+      [startInA, startInA + length - 1],
+      [startInB, startInB + length - 1],
     ];
     matches.push(options.withMatchLength ? [...ranges, length] : ranges);
   }

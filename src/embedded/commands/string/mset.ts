@@ -8,9 +8,9 @@ import { keyNum, keyRange } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { expireAt, MSETEX_OPTIONS, OPTION, readOptions } from './option.ts';
+import { MSETEX_OPTIONS, OPTION, parseExpireAtMs, readOptions } from './option.ts';
 
-const row = {
+const baseSpec = {
   group: 'string',
   since: '1.0.1',
   complexity: 'O(N) where N is the number of keys',
@@ -22,7 +22,7 @@ const row = {
 
 export const mset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'mset',
     summary: 'Sets several keys to string values atomically.',
     keys: [keyRange(1, -1, 2, 'OW UPDATE')],
@@ -38,7 +38,7 @@ export const mset = command(
 
 export const msetnx = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'msetnx',
     summary: 'Sets several keys to string values, only if none of them exists.',
     keys: [keyRange(1, -1, 2, 'OW INSERT')],
@@ -59,7 +59,7 @@ const MAX_COUNT = 2 ** 31 - 1;
 
 export const msetex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'msetex',
     summary:
       'Sets several keys to string values with one expiry, optionally only if they do or do not exist.',
@@ -78,7 +78,7 @@ export const msetex = command(
     const end = 2 + 2 * count;
     if (end > argv.length) throw ctx.compat.namesMissingPairs ? MISSING_PAIRS : SYNTAX;
     const options = readOptions(argv, end, MSETEX_OPTIONS);
-    const atMs = expireAt(ctx, argv, options, 'msetex');
+    const atMs = parseExpireAtMs(ctx, argv, options, 'msetex');
     const keys = argv.slice(2, end).filter((_, i) => i % 2 === 0);
     if ((options & (OPTION.NX | OPTION.XX)) !== 0) {
       const wanted = (options & OPTION.XX) !== 0;

@@ -31,7 +31,7 @@ const EXPIRY_OPTIONS = EXPIRE_TIME_OPTIONS | OPTION.KEEPTTL | OPTION.PERSIST;
  * In the number that encodes the parsed options, the bits from this one upwards store the index of the expiry argument.
  */
 const POSITION_SHIFT = 13;
-const OPTION_BITS = (1 << POSITION_SHIFT) - 1;
+const OPTION_MASK = (1 << POSITION_SHIFT) - 1;
 
 /** The Redis 8.4 options that compare the current value with their argument. */
 export const COMPARE_OPTIONS = OPTION.IFEQ | OPTION.IFNE | OPTION.IFDEQ | OPTION.IFDNE;
@@ -49,13 +49,13 @@ export const GETEX_OPTIONS = EXPIRE_TIME_OPTIONS | OPTION.PERSIST;
 export function readOptions(argv: Argv, from: number, allowed: number): number {
   let options = 0;
   for (let i = from; i < argv.length; i++) {
-    const option = optionOf(arg(argv, i)) & allowed;
+    const option = optionBitOf(arg(argv, i)) & allowed;
     if (option === 0 || (options & conflictsOf(option)) !== 0) throw SYNTAX;
     options |= option;
     if ((option & (EXPIRE_TIME_OPTIONS | COMPARE_OPTIONS)) === 0) continue;
     if (++i === argv.length) throw SYNTAX;
     if ((option & COMPARE_OPTIONS) !== 0) continue;
-    options = (options & OPTION_BITS) | (i << POSITION_SHIFT);
+    options = (options & OPTION_MASK) | (i << POSITION_SHIFT);
   }
   return options;
 }
@@ -64,7 +64,12 @@ export function readOptions(argv: Argv, from: number, allowed: number): number {
  * Returns the expiry time in Unix milliseconds, or undefined if none was given.
  * @throws ErrorReply if the time is not an integer, not positive, or too large
  */
-export function expireAt(ctx: Context, argv: Argv, options: number, commandName: string): number | undefined {
+export function parseExpireAtMs(
+  ctx: Context,
+  argv: Argv,
+  options: number,
+  commandName: string,
+): number | undefined {
   if ((options & EXPIRE_TIME_OPTIONS) === 0) return undefined;
   const text = arg(argv, options >> POSITION_SHIFT);
   return positiveExpireTimeArg(text, timeFormOf(options), { nowMs: ctx.nowMs(), commandName });
@@ -108,7 +113,7 @@ const LONG_OPTIONS: ReadonlyMap<string, number> = new Map([
  * Returns the bit of the named option, or 0 if it is unknown. For two-letter options, comparing characters is faster
  * than a Map lookup.
  */
-function optionOf(argument: ByteString): number {
+function optionBitOf(argument: ByteString): number {
   if (argument.length !== 2)
     return LONG_OPTIONS.get(argument) ?? LONG_OPTIONS.get(argument.toUpperCase()) ?? 0;
   if ((argument.charCodeAt(1) | CASE_BIT) !== LOWER_X) return 0;

@@ -6,17 +6,17 @@ import { integerArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
-import { ReplyRoom } from '../../core/memory/reply-room.ts';
+import { ReplyHeapGuard } from '../../core/memory/reply-room.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { isString, readString, sliceOf, stringLength, textOf } from '../../keyspace/value/string.ts';
+import { isString, lookUpStringForRead, sliceOf, stringLength, textOf } from '../../keyspace/value/string.ts';
 import { digestOf } from './condition.ts';
 
-const row = { group: 'string' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'string' } as const satisfies Partial<CommandSpec>;
 
 export const get = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'get',
     summary: 'Returns the string value of a key.',
     since: '1.0.0',
@@ -29,14 +29,14 @@ export const get = command(
     reply: 'string?',
   },
   (ctx, argv) => {
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     return value === undefined ? null : textOf(value);
   },
 );
 
 export const strlen = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'strlen',
     summary: 'Returns the length of a string value in bytes.',
     since: '2.2.0',
@@ -49,14 +49,14 @@ export const strlen = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     return value === undefined ? 0 : stringLength(value);
   },
 );
 
 export const digest = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'digest',
     summary: 'Returns the digest of a string value, for the conditions of SET and DELEX.',
     since: '8.4.0',
@@ -69,14 +69,14 @@ export const digest = command(
     reply: 'string?',
   },
   (ctx, argv) => {
-    const value = readString(ctx, argv[1]);
+    const value = lookUpStringForRead(ctx, argv[1]);
     return value === undefined ? null : digestOf(value);
   },
 );
 
 export const mget = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'mget',
     summary: 'Returns the string values of several keys, with null for each key that does not hold a string.',
     since: '1.0.0',
@@ -92,12 +92,12 @@ export const mget = command(
   (ctx, argv) => {
     const values = new Array<Reply>(argv.length - 1);
     const ahead = prefetchKeys(ctx.db, argv);
-    let room: ReplyRoom | undefined;
+    let room: ReplyHeapGuard | undefined;
     for (let i = 1; i < argv.length; i++) {
       const value = ctx.db.read(arg(argv, i));
       const text = value !== undefined && isString(value) ? textOf(value) : null;
       // A value that was modified in place is copied for the reply.
-      if (typeof value === 'object' && (room ??= new ReplyRoom()).admit(text) !== text)
+      if (typeof value === 'object' && (room ??= new ReplyHeapGuard()).admit(text) !== text)
         return REPLY_TOO_LARGE;
       values[i - 1] = text;
       ahead.next();
@@ -108,7 +108,7 @@ export const mget = command(
 
 export const getrange = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getrange',
     summary: 'Returns a substring of a string value. Negative offsets count from the end.',
     since: '2.4.0',
@@ -120,12 +120,12 @@ export const getrange = command(
     syntax: 'key start end',
     reply: 'string',
   },
-  readPart,
+  getRange,
 );
 
 export const substr = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'substr',
     summary: 'The old name of GETRANGE.',
     since: '1.0.0',
@@ -138,13 +138,13 @@ export const substr = command(
     reply: 'string',
     deprecated: ['2.0.0', '`GETRANGE`'],
   },
-  readPart,
+  getRange,
 );
 
-function readPart(ctx: Context, argv: Argv<-4>): Reply {
+function getRange(ctx: Context, argv: Argv<-4>): Reply {
   const start = integerArg(argv[2]);
   const end = integerArg(argv[3]);
-  const value = readString(ctx, argv[1]);
+  const value = lookUpStringForRead(ctx, argv[1]);
   if (value === undefined || (start < 0 && end < 0 && start > end)) return EMPTY;
   const length = stringLength(value);
   const first = Math.max(start < 0 ? length + start : start, 0);

@@ -15,15 +15,15 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
-import { expectString, readString, textOf } from '../../keyspace/value/string.ts';
+import { expectString, lookUpStringForRead, textOf } from '../../keyspace/value/string.ts';
 import { type Condition, meetsCondition } from './condition.ts';
-import { COMPARE_OPTIONS, expireAt, OPTION, readOptions, SET_OPTIONS } from './option.ts';
+import { COMPARE_OPTIONS, OPTION, parseExpireAtMs, readOptions, SET_OPTIONS } from './option.ts';
 
-const row = { group: 'string', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'string', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
 
 export const set = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'set',
     summary: 'Stores a string at a key, replacing any value. Options add an expiry or a condition.',
     since: '1.0.0',
@@ -60,7 +60,7 @@ function setWithOptions(ctx: Context, argv: Argv<-3>): Reply {
   const key = argv[1];
   const options = readOptions(argv, 3, SET_OPTIONS);
   if ((options & COMPARE_OPTIONS) !== 0) assertConditionSupported(ctx, options);
-  const atMs = expireAt(ctx, argv, options, 'set');
+  const atMs = parseExpireAtMs(ctx, argv, options, 'set');
   const givesOld = (options & OPTION.GET) !== 0;
   const old = givesOld ? previousValue(ctx, key) : null;
   if ((options & (OPTION.NX | OPTION.XX)) !== 0) {
@@ -68,7 +68,7 @@ function setWithOptions(ctx: Context, argv: Argv<-3>): Reply {
     if (isFound === ((options & OPTION.NX) !== 0)) return old;
   }
   if ((options & COMPARE_OPTIONS) !== 0 && !meetsComparison(ctx, argv, options)) return old;
-  if (atMs !== undefined) storeUntil(ctx, key, argv[2], atMs);
+  if (atMs !== undefined) storeWithExpireAt(ctx, key, argv[2], atMs);
   else {
     ctx.db.replace(key, argv[2], (options & OPTION.KEEPTTL) !== 0);
     ctx.wrote('$', 'set', key);
@@ -100,7 +100,7 @@ function keepTtlArgs(options: number): readonly string[] {
 }
 
 function previousValue(ctx: Context, key: ByteString): ByteString | null {
-  const value = readString(ctx, key);
+  const value = lookUpStringForRead(ctx, key);
   return value === undefined ? null : textOf(value);
 }
 
@@ -108,7 +108,7 @@ function previousValue(ctx: Context, key: ByteString): ByteString | null {
  * Stores a value with an expiry. It is propagated with an absolute time, so that replaying it later gives the same
  * result.
  */
-function storeUntil(ctx: Context, key: ByteString, value: ByteString, atMs: number): void {
+function storeWithExpireAt(ctx: Context, key: ByteString, value: ByteString, atMs: number): void {
   if (ctx.compat.storesNothingExpired && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
     if (ctx.db.write(key) !== undefined)
       deleteExpiredKey(ctx, key, ctx.compat.expiresAtOnce ? undefined : 'lazyfree-lazy-server-del');
@@ -128,7 +128,7 @@ function withoutGet(argv: Argv): readonly ByteString[] {
 
 export const setnx = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setnx',
     summary: 'Stores a string at a key, only if the key does not exist.',
     since: '1.0.0',
@@ -149,7 +149,7 @@ export const setnx = command(
 
 export const setex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setex',
     summary: 'Stores a string at a key, with its time to live in seconds.',
     since: '2.0.0',
@@ -160,12 +160,12 @@ export const setex = command(
     syntax: 'key seconds!positive value',
     reply: 'OK',
   },
-  (ctx, argv) => storeFor(ctx, argv, EX, 'setex'),
+  (ctx, argv) => storeWithTtl(ctx, argv, EX, 'setex'),
 );
 
 export const psetex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'psetex',
     summary: 'Stores a string at a key, with its time to live in milliseconds.',
     since: '2.6.0',
@@ -176,18 +176,18 @@ export const psetex = command(
     syntax: 'key milliseconds!positive value',
     reply: 'OK',
   },
-  (ctx, argv) => storeFor(ctx, argv, PX, 'psetex'),
+  (ctx, argv) => storeWithTtl(ctx, argv, PX, 'psetex'),
 );
 
-function storeFor(ctx: Context, argv: Argv<-4>, form: TimeForm, commandName: string): Reply {
+function storeWithTtl(ctx: Context, argv: Argv<-4>, form: TimeForm, commandName: string): Reply {
   const atMs = positiveExpireTimeArg(argv[2], form, { nowMs: ctx.nowMs(), commandName });
-  storeUntil(ctx, argv[1], arg(argv, 3), atMs);
+  storeWithExpireAt(ctx, argv[1], arg(argv, 3), atMs);
   return OK;
 }
 
 export const getset = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'getset',
     summary: 'Stores a string at a key and returns the old value.',
     since: '1.0.0',

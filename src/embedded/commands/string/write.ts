@@ -6,15 +6,15 @@ import type { CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { bufferOf, stringLength, writeString } from '../../keyspace/value/string.ts';
+import { lookUpStringForWrite, stringLength, toStringBuffer } from '../../keyspace/value/string.ts';
 
 const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
 
-const row = { group: 'string' } as const satisfies Partial<CommandSpec>;
+const baseSpec = { group: 'string' } as const satisfies Partial<CommandSpec>;
 
 export const append = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'append',
     summary: 'Appends to a string value, creating the key if necessary.',
     since: '2.0.0',
@@ -28,13 +28,13 @@ export const append = command(
   },
   (ctx, argv) => {
     const [, key, added] = argv;
-    const existing = writeString(ctx, key);
+    const existing = lookUpStringForWrite(ctx, key);
     let length = added.length;
     if (existing === undefined) ctx.db.put(key, added);
     else {
       length += stringLength(existing);
       checkLength(ctx, length);
-      const buffer = bufferOf(existing);
+      const buffer = toStringBuffer(existing);
       buffer.append(added);
       if (buffer !== existing) ctx.db.put(key, buffer);
     }
@@ -45,7 +45,7 @@ export const append = command(
 
 export const setrange = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setrange',
     summary: 'Overwrites part of a string, starting at an offset. Any gap is filled with zero bytes.',
     since: '2.2.0',
@@ -61,10 +61,10 @@ export const setrange = command(
     const [, key, , written] = argv;
     const offset = integerArg(argv[2]);
     if (offset < 0) throw OFFSET_OUT_OF_RANGE;
-    const existing = writeString(ctx, key);
+    const existing = lookUpStringForWrite(ctx, key);
     if (written.length === 0) return existing === undefined ? 0 : stringLength(existing);
     checkLength(ctx, offset + written.length);
-    const buffer = bufferOf(existing);
+    const buffer = toStringBuffer(existing);
     buffer.write(offset, written);
     if (buffer !== existing) ctx.db.put(key, buffer);
     ctx.wrote('$', 'setrange', key);

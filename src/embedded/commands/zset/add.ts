@@ -6,7 +6,7 @@ import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { writeZSet, ZSetValue } from '../../keyspace/value/zset.ts';
+import { lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
 import { ADDED, UNCHANGED, UPDATED } from '../../keyspace/value/zset-entry.ts';
 
 const XX_AND_NX = new ErrorReply('ERR XX and NX options at the same time are not compatible');
@@ -78,7 +78,7 @@ function add(ctx: Context, argv: Argv<-4>, given: number): Reply {
   let first = 2;
   let options = given;
   for (; first < argv.length; first++) {
-    const option = optionOf(argv, first);
+    const option = optionBitAt(argv, first);
     if (option === 0) break;
     options |= option;
   }
@@ -88,7 +88,7 @@ function add(ctx: Context, argv: Argv<-4>, given: number): Reply {
   return argCount === 2 ? addOne(ctx, argv, first, options) : addSeveral(ctx, argv, first, options);
 }
 
-function optionOf(argv: Argv, position: number): number {
+function optionBitAt(argv: Argv, position: number): number {
   const argument = arg(argv, position);
   if (argument.length > MAX_OPTION_LENGTH || argument.charCodeAt(0) < 65) return 0;
   for (const [name, bit] of OPTIONS) if (isKeyword(argument, name)) return bit;
@@ -144,7 +144,7 @@ function addSeveral(ctx: Context, argv: Argv<-4>, first: number, options: number
  */
 function getOrCreateZSet(ctx: Context, argv: Argv<-4>, options: number): ZSetValue | undefined {
   const key = argv[1];
-  let zset = writeZSet(ctx, key);
+  let zset = lookUpZSetForWrite(ctx, key);
   if (zset === undefined && (options & XX) === 0) ctx.db.put(key, (zset = new ZSetValue()));
   return zset;
 }

@@ -16,23 +16,23 @@ import { ZSetValue } from '../../keyspace/value/zset.ts';
 import {
   type Aggregate,
   difference,
-  eachCommon,
+  forEachCommonMember,
   type Input,
   intersection,
   type Operation,
-  smallestFirst,
+  sortBySize,
   union,
 } from './operation.ts';
-import { resultReply, storeResult, WITH_SCORES } from './result.ts';
+import { resultReply, storeResult, WITH_SCORES_REPLY_TYPE } from './result.ts';
 
 const WEIGHT_NOT_FLOAT = new ErrorReply('ERR weight value is not a float');
 const LIMIT_NEGATIVE = new ErrorReply("ERR LIMIT can't be negative");
 
 /** The options that a command takes. */
 interface Grammar {
-  readonly weights: boolean;
-  readonly withScores: boolean;
-  readonly limit: boolean;
+  readonly allowsWeights: boolean;
+  readonly allowsWithScores: boolean;
+  readonly allowsLimit: boolean;
 }
 
 /** The parsed arguments of a request. */
@@ -56,14 +56,14 @@ function parseRequest(
   const end = from + 1 + numkeys;
   if (end > argv.length) throw SYNTAX;
   const inputs: Input[] = [];
-  for (let i = from + 1; i < end; i++) inputs.push({ value: inputAt(ctx, arg(argv, i)), weight: 1 });
+  for (let i = from + 1; i < end; i++) inputs.push({ value: lookUpInput(ctx, arg(argv, i)), weight: 1 });
   const request: CombineRequest = { inputs, aggregate: 'sum', withScores: false, limit: 0 };
   for (let i = end; i < argv.length; ) i = readOption(argv, i, grammar, request);
   if (request.aggregate === 'count' && !ctx.compat.aggregatesCounts) throw SYNTAX;
   return request;
 }
 
-function inputAt(ctx: Context, key: ByteString): Input['value'] {
+function lookUpInput(ctx: Context, key: ByteString): Input['value'] {
   const value = ctx.db.read(key);
   if (value === undefined || value instanceof ZSetValue || value instanceof SetValue) return value;
   throw WRONG_TYPE;
@@ -74,21 +74,21 @@ function readOption(argv: Argv, at: number, grammar: Grammar, request: CombineRe
   const argument = argv[at];
   const left = argv.length - at;
   const { inputs } = request;
-  if (grammar.weights && left > inputs.length && isKeyword(argument, 'WEIGHTS')) {
+  if (grammar.allowsWeights && left > inputs.length && isKeyword(argument, 'WEIGHTS')) {
     inputs.forEach((input, i) => {
       input.weight = floatArg(arg(argv, at + 1 + i), WEIGHT_NOT_FLOAT);
     });
     return at + 1 + inputs.length;
   }
-  if (grammar.weights && left > 1 && isKeyword(argument, 'AGGREGATE')) {
+  if (grammar.allowsWeights && left > 1 && isKeyword(argument, 'AGGREGATE')) {
     request.aggregate = aggregateArg(arg(argv, at + 1));
     return at + 2;
   }
-  if (grammar.withScores && isKeyword(argument, 'WITHSCORES')) {
+  if (grammar.allowsWithScores && isKeyword(argument, 'WITHSCORES')) {
     request.withScores = true;
     return at + 1;
   }
-  if (grammar.limit && left > 1 && isKeyword(argument, 'LIMIT')) {
+  if (grammar.allowsLimit && left > 1 && isKeyword(argument, 'LIMIT')) {
     request.limit = boundedArg(arg(argv, at + 1), 0, Infinity, LIMIT_NEGATIVE);
     return at + 2;
   }
@@ -134,8 +134,8 @@ const DIFFERENCE: OperationSpec = {
 
 const WEIGHTED_SYNTAX = ' [WEIGHTS weight!double ...] [AGGREGATE aggregate(SUM|MIN|MAX|COUNT +8.8.0)]';
 
-function readCommand(name: string, spec: OperationSpec): Command {
-  const grammar: Grammar = { weights: spec.weighted, withScores: true, limit: false };
+function createReadCommand(name: string, spec: OperationSpec): Command {
+  const grammar: Grammar = { allowsWeights: spec.weighted, allowsWithScores: true, allowsLimit: false };
   return command(
     {
       name,
@@ -148,7 +148,7 @@ function readCommand(name: string, spec: OperationSpec): Command {
       acl: 'read sortedset slow',
       keys: [keyNum(1, 'RO ACCESS')],
       syntax: `numkeys key ...${spec.weighted ? WEIGHTED_SYNTAX : ''} [WITHSCORES]`,
-      reply: WITH_SCORES,
+      reply: WITH_SCORES_REPLY_TYPE,
     },
     (ctx, argv) => {
       const request = parseRequest(ctx, argv, 1, { name, grammar });
@@ -157,8 +157,8 @@ function readCommand(name: string, spec: OperationSpec): Command {
   );
 }
 
-function storeCommand(name: string, since: string, spec: OperationSpec): Command {
-  const grammar: Grammar = { weights: spec.weighted, withScores: false, limit: false };
+function createStoreCommand(name: string, since: string, spec: OperationSpec): Command {
+  const grammar: Grammar = { allowsWeights: spec.weighted, allowsWithScores: false, allowsLimit: false };
   return command(
     {
       name,
@@ -180,12 +180,12 @@ function storeCommand(name: string, since: string, spec: OperationSpec): Command
   );
 }
 
-export const zunion = readCommand('zunion', UNION);
-export const zinter = readCommand('zinter', INTERSECTION);
-export const zdiff = readCommand('zdiff', DIFFERENCE);
-export const zunionstore = storeCommand('zunionstore', '2.0.0', UNION);
-export const zinterstore = storeCommand('zinterstore', '2.0.0', INTERSECTION);
-export const zdiffstore = storeCommand('zdiffstore', '6.2.0', DIFFERENCE);
+export const zunion = createReadCommand('zunion', UNION);
+export const zinter = createReadCommand('zinter', INTERSECTION);
+export const zdiff = createReadCommand('zdiff', DIFFERENCE);
+export const zunionstore = createStoreCommand('zunionstore', '2.0.0', UNION);
+export const zinterstore = createStoreCommand('zinterstore', '2.0.0', INTERSECTION);
+export const zdiffstore = createStoreCommand('zdiffstore', '6.2.0', DIFFERENCE);
 
 export const zintercard = command(
   {
@@ -202,10 +202,10 @@ export const zintercard = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const grammar: Grammar = { weights: false, withScores: false, limit: true };
+    const grammar: Grammar = { allowsWeights: false, allowsWithScores: false, allowsLimit: true };
     const { inputs, limit } = parseRequest(ctx, argv, 1, { name: 'zintercard', grammar });
     let cardinality = 0;
-    eachCommon(smallestFirst(inputs), 'sum', () => ++cardinality !== limit);
+    forEachCommonMember(sortBySize(inputs), 'sum', () => ++cardinality !== limit);
     return cardinality;
   },
 );

@@ -4,9 +4,9 @@ import type { Argv, Command } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readZSet, writeZSet, type ZSetValue } from '../../keyspace/value/zset.ts';
+import { lookUpZSetForRead, lookUpZSetForWrite, type ZSetValue } from '../../keyspace/value/zset.ts';
 import type { RankRange } from '../../keyspace/value/zset-entry.ts';
-import { lexRange, rankRange, scoreRange } from './interval.ts';
+import { parseLexRange, parseScoreRange, rankRange } from './interval.ts';
 
 /**
  * Parses the range bounds in arguments 2 and 3. Returns a function that finds the ranks of that range in a sorted set.
@@ -20,23 +20,23 @@ const byRank: RangeParser = (argv) => {
 };
 
 const byScore: RangeParser = (argv, ctx) => {
-  const range = scoreRange(argv[2], argv[3], ctx);
+  const range = parseScoreRange(argv[2], argv[3], ctx);
   return (zset) => zset.scoreRanks(range);
 };
 
 const byLex: RangeParser = (argv) => {
-  const range = lexRange(argv[2], argv[3]);
+  const range = parseLexRange(argv[2], argv[3]);
   return (zset) => zset.lexRanks(range, { reverse: false, offset: 0 });
 };
 
-interface Row {
+interface RangeCommandSpec {
   readonly name: string;
   readonly since: string;
   readonly summary: string;
   readonly syntax: string;
 }
 
-function countCommand(row: Row, parseRange: RangeParser): Command {
+function createCountCommand(row: RangeCommandSpec, parseRange: RangeParser): Command {
   return command(
     {
       ...row,
@@ -50,7 +50,7 @@ function countCommand(row: Row, parseRange: RangeParser): Command {
     },
     (ctx, argv) => {
       const ranksIn = parseRange(argv, ctx);
-      const zset = readZSet(ctx, argv[1]);
+      const zset = lookUpZSetForRead(ctx, argv[1]);
       if (zset === undefined) return 0;
       const { start, stop } = ranksIn(zset);
       return stop - start;
@@ -58,7 +58,7 @@ function countCommand(row: Row, parseRange: RangeParser): Command {
   );
 }
 
-export const zcount = countCommand(
+export const zcount = createCountCommand(
   {
     name: 'zcount',
     since: '2.0.0',
@@ -68,7 +68,7 @@ export const zcount = countCommand(
   byScore,
 );
 
-export const zlexcount = countCommand(
+export const zlexcount = createCountCommand(
   {
     name: 'zlexcount',
     since: '2.8.9',
@@ -79,7 +79,7 @@ export const zlexcount = countCommand(
 );
 
 /** Creates a command that removes a range. Its keyspace event is named after the command. */
-function removeCommand(row: Row, parseRange: RangeParser): Command {
+function createRemoveCommand(row: RangeCommandSpec, parseRange: RangeParser): Command {
   return command(
     {
       ...row,
@@ -94,7 +94,7 @@ function removeCommand(row: Row, parseRange: RangeParser): Command {
     (ctx, argv) => {
       const ranksIn = parseRange(argv, ctx);
       const key = argv[1];
-      const zset = writeZSet(ctx, key);
+      const zset = lookUpZSetForWrite(ctx, key);
       if (zset === undefined) return 0;
       const { start, stop } = ranksIn(zset);
       if (start >= stop) return 0;
@@ -106,7 +106,7 @@ function removeCommand(row: Row, parseRange: RangeParser): Command {
   );
 }
 
-export const zremrangebyrank = removeCommand(
+export const zremrangebyrank = createRemoveCommand(
   {
     name: 'zremrangebyrank',
     since: '2.0.0',
@@ -116,7 +116,7 @@ export const zremrangebyrank = removeCommand(
   byRank,
 );
 
-export const zremrangebyscore = removeCommand(
+export const zremrangebyscore = createRemoveCommand(
   {
     name: 'zremrangebyscore',
     since: '1.2.0',
@@ -126,7 +126,7 @@ export const zremrangebyscore = removeCommand(
   byScore,
 );
 
-export const zremrangebylex = removeCommand(
+export const zremrangebylex = createRemoveCommand(
   {
     name: 'zremrangebylex',
     since: '2.8.9',

@@ -9,17 +9,17 @@ import type { Context } from '../../core/run/context.ts';
 import type { ScoreRange } from '../../keyspace/value/zset.ts';
 import { type LexBound, type LexRange, NO_RANKS, type RankRange } from '../../keyspace/value/zset-entry.ts';
 
-const NOT_SCORES = new ErrorReply('ERR min or max is not a float');
-const NOT_MEMBERS = new ErrorReply('ERR min or max not valid string range item');
+const INVALID_SCORE_RANGE = new ErrorReply('ERR min or max is not a float');
+const INVALID_LEX_RANGE = new ErrorReply('ERR min or max not valid string range item');
 
 /** Matches a decimal number. If `parseDouble` rejects a string that matches, the number is outside a double's range. */
-const DECIMAL = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
+const DECIMAL_PATTERN = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /**
  * Parses the bounds of a score range. A `(` prefix makes a bound exclusive.
  * @throws ErrorReply "min or max is not a float"
  */
-export function scoreRange(min: ByteString, max: ByteString, { compat }: Context): ScoreRange {
+export function parseScoreRange(min: ByteString, max: ByteString, { compat }: Context): ScoreRange {
   const { readsPlainScores } = compat;
   const minExclusive = min.startsWith('(');
   const maxExclusive = max.startsWith('(');
@@ -36,15 +36,15 @@ export function scoreRange(min: ByteString, max: ByteString, { compat }: Context
  * @param isPlain rejects leading whitespace and hexadecimal numbers, as newer versions do
  */
 function parseScoreBound(text: string, isPlain: boolean): number {
-  if (isPlain && /^[+-]?0x|^\s/i.test(text)) throw NOT_SCORES;
+  if (isPlain && /^[+-]?0x|^\s/i.test(text)) throw INVALID_SCORE_RANGE;
   const strict = parseDouble(bytes(text));
   if (strict !== undefined) return strict;
   const nul = text.indexOf('\0');
   const shown = nul < 0 ? text : text.slice(0, nul);
   if (shown === '') return 0;
   const number = shown.replace(/^[ \t\n\v\f\r]+/, '');
-  const score = parseDouble(bytes(number)) ?? (DECIMAL.test(number) ? Number(number) : undefined);
-  if (score === undefined) throw NOT_SCORES;
+  const score = parseDouble(bytes(number)) ?? (DECIMAL_PATTERN.test(number) ? Number(number) : undefined);
+  if (score === undefined) throw INVALID_SCORE_RANGE;
   return score;
 }
 
@@ -52,7 +52,7 @@ function parseScoreBound(text: string, isPlain: boolean): number {
  * Parses the bounds of a lexicographic range: `[a` is inclusive, `(a` is exclusive, and `-` and `+` are unbounded.
  * @throws ErrorReply "min or max not valid string range item"
  */
-export function lexRange(min: ByteString, max: ByteString): LexRange {
+export function parseLexRange(min: ByteString, max: ByteString): LexRange {
   return { min: parseLexBound(min), max: parseLexBound(max) };
 }
 
@@ -62,7 +62,7 @@ function parseLexBound(text: ByteString): LexBound {
     return { kind: 'member', member: bytes(text.slice(1)), inclusive: first === '[' };
   const alone = text.length === 1 || text.charCodeAt(1) === 0;
   if (alone && (first === '-' || first === '+')) return { kind: first, member: bytes(''), inclusive: false };
-  throw NOT_MEMBERS;
+  throw INVALID_LEX_RANGE;
 }
 
 /** Converts the inclusive ranks `start` and `stop` to a RankRange. Negative ranks count from the end. */

@@ -2,17 +2,17 @@
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { formatShortest } from '../../../base/number/shortest-double.ts';
 import { Double, EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { cursorArg, scanOptions, scanReply } from '../../core/command/scan.ts';
+import { cursorArg, parseScanOptions, scanReply } from '../../core/command/scan.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readZSet, writeZSet } from '../../keyspace/value/zset.ts';
+import { lookUpZSetForRead, lookUpZSetForWrite } from '../../keyspace/value/zset.ts';
 
 /** Enough significant digits for any double to round-trip. */
 const SCORE_DIGITS = 17;
@@ -36,7 +36,7 @@ export const zrem = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const zset = writeZSet(ctx, key);
+    const zset = lookUpZSetForWrite(ctx, key);
     if (zset === undefined) return 0;
     const { entries } = zset;
     let removed = 0;
@@ -62,7 +62,7 @@ export const zscore = command(
     syntax: 'key member',
     reply: 'double?',
   },
-  (ctx, argv) => scoreReply(readZSet(ctx, argv[1])?.entries.scoreOf(argv[2])),
+  (ctx, argv) => scoreReply(lookUpZSetForRead(ctx, argv[1])?.entries.scoreOf(argv[2])),
 );
 
 export const zmscore = command(
@@ -80,7 +80,7 @@ export const zmscore = command(
     reply: 'double?[n]',
   },
   (ctx, argv) => {
-    const entries = readZSet(ctx, argv[1])?.entries;
+    const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
     const scores: Reply[] = [];
     for (let i = 2; i < argv.length; i++) scores.push(scoreReply(entries?.scoreOf(arg(argv, i))));
     return scores;
@@ -105,10 +105,10 @@ export const zcard = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readZSet(ctx, argv[1])?.size ?? 0,
+  (ctx, argv) => lookUpZSetForRead(ctx, argv[1])?.size ?? 0,
 );
 
-const rankRow = {
+const rankSpec = {
   since: '2.0.0',
   group: 'sorted-set',
   complexity: 'O(log N) where N is the size of the sorted set.',
@@ -121,7 +121,7 @@ const rankRow = {
 
 export const zrank = command(
   {
-    ...rankRow,
+    ...rankSpec,
     name: 'zrank',
     summary: 'Returns the rank of a member of a sorted set, counted from the lowest score.',
     reply: 'integer? | other with WITHSCORE',
@@ -131,7 +131,7 @@ export const zrank = command(
 
 export const zrevrank = command(
   {
-    ...rankRow,
+    ...rankSpec,
     name: 'zrevrank',
     summary: 'Returns the rank of a member of a sorted set, counted from the highest score.',
     reply: 'integer? | other with WITHSCORE',
@@ -146,7 +146,7 @@ export const zrevrank = command(
 function rankReply(ctx: Context, argv: Argv<-3>, counted: (rank: number, size: number) => number): Reply {
   const withScore = argv.length > 3;
   if (withScore) checkWithScore(argv);
-  const entries = readZSet(ctx, argv[1])?.entries;
+  const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
   const rank = entries?.rankOf(argv[2]) ?? -1;
   if (entries === undefined || rank < 0) return withScore ? NULL_ARRAY : null;
   const reply = counted(rank, entries.size);
@@ -178,15 +178,15 @@ export const zscan = command(
   },
   (ctx, argv) => {
     const cursor = cursorArg(argv[2], ctx.compat);
-    const zset = readZSet(ctx, argv[1]);
+    const zset = lookUpZSetForRead(ctx, argv[1]);
     if (zset === undefined) return scanReply(0, EMPTY_ARRAY);
-    const { count, accepts, omitsValues } = scanOptions(ctx.compat, argv, 'zset');
+    const { count, matchesPattern, omitsValues } = parseScanOptions(ctx.compat, argv, 'zset');
     const found: Reply[] = [];
     const inList = zset.encoding() === 'listpack';
     const shortens = inList && ctx.compat.shortensDoubles;
     const next = zset.scan(cursor, count, (score, member) => {
-      if (accepts !== undefined && !accepts(member)) return;
-      workMeter.need(2 * BYTES.pushed + BYTES.object);
+      if (matchesPattern !== undefined && !matchesPattern(member)) return;
+      allocationMeter.reserveOrThrow(2 * ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.object);
       found.push(member);
       if (!omitsValues) found.push(formatScore(score, inList, shortens));
     });

@@ -1,11 +1,11 @@
 /** Union, intersection and difference of sorted sets and sets, with weights. */
 
 import { type ByteString, compareBytes } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { Dict } from '../../../base/structs/dict.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
 import type { ZSetValue } from '../../keyspace/value/zset.ts';
-import type { Result } from './result.ts';
+import type { SortedEntries } from './result.ts';
 
 /** How the weighted scores of a member are combined. `count` sums the weights alone. */
 export type Aggregate = 'sum' | 'min' | 'max' | 'count';
@@ -16,34 +16,34 @@ export interface Input {
   weight: number;
 }
 
-export type Operation = (inputs: readonly Input[], aggregate: Aggregate) => Result;
+export type Operation = (inputs: readonly Input[], aggregate: Aggregate) => SortedEntries;
 
 /** In a plain set every member has this score. */
-const SET_SCORE = 1;
+const PLAIN_SET_SCORE = 1;
 
 function sizeOf({ value }: Input): number {
   return value?.size ?? 0;
 }
 
 function scoreIn({ value }: Input, member: ByteString): number | undefined {
-  if (value instanceof SetValue) return value.has(member) ? SET_SCORE : undefined;
+  if (value instanceof SetValue) return value.has(member) ? PLAIN_SET_SCORE : undefined;
   return value?.entries.scoreOf(member);
 }
 
 /** Calls `visit` for each entry of an input. */
-function eachEntry({ value }: Input, visit: (score: number, member: ByteString) => void): void {
-  if (value instanceof SetValue) for (const member of value.members()) visit(SET_SCORE, member);
+function forEachEntry({ value }: Input, visit: (score: number, member: ByteString) => void): void {
+  if (value instanceof SetValue) for (const member of value.members()) visit(PLAIN_SET_SCORE, member);
   else value?.entries.range(0, value.size, visit);
 }
 
 /** Multiplies a score by its weight. As in Redis, infinity times zero is 0. */
-function weighted(score: number, weight: number): number {
+function applyWeight(score: number, weight: number): number {
   const product = score * weight;
   return Number.isNaN(product) ? 0 : product;
 }
 
 /** Combines two scores as Redis does. Unlike with Math.min and Math.max, -0 equals 0 and NaN never replaces a score. */
-function aggregated(total: number, score: number, aggregate: Aggregate): number {
+function aggregateScores(total: number, score: number, aggregate: Aggregate): number {
   if (aggregate === 'sum' || aggregate === 'count') {
     const sum = total + score;
     return Number.isNaN(sum) ? 0 : sum;
@@ -52,12 +52,12 @@ function aggregated(total: number, score: number, aggregate: Aggregate): number 
   return replaces ? score : total;
 }
 
-export function smallestFirst(inputs: readonly Input[]): readonly Input[] {
+export function sortBySize(inputs: readonly Input[]): readonly Input[] {
   return [...inputs].sort((a, b) => sizeOf(a) - sizeOf(b));
 }
 
 /** Calls `visit` for each member that is in all inputs, until it returns false. The smallest input must come first. */
-export function eachCommon(
+export function forEachCommonMember(
   inputs: readonly Input[],
   aggregate: Aggregate,
   visit: (score: number, member: ByteString) => boolean,
@@ -65,23 +65,23 @@ export function eachCommon(
   const [smallest, ...others] = inputs;
   if (smallest === undefined) return;
   let over = false;
-  eachEntry(smallest, (score, member) => {
+  forEachEntry(smallest, (score, member) => {
     if (over) return;
-    let total = weighted(aggregate === 'count' ? 1 : score, smallest.weight);
+    let total = applyWeight(aggregate === 'count' ? 1 : score, smallest.weight);
     for (const other of others) {
       const its = scoreIn(other, member);
       if (its === undefined) return;
-      total = aggregated(total, (aggregate === 'count' ? 1 : its) * other.weight, aggregate);
+      total = aggregateScores(total, (aggregate === 'count' ? 1 : its) * other.weight, aggregate);
     }
     over = !visit(total, member);
   });
 }
 
-export function intersection(inputs: readonly Input[], aggregate: Aggregate): Result {
+export function intersection(inputs: readonly Input[], aggregate: Aggregate): SortedEntries {
   const scores: number[] = [];
   const members: ByteString[] = [];
-  eachCommon(smallestFirst(inputs), aggregate, (score, member) => {
-    workMeter.need(2 * BYTES.pushed);
+  forEachCommonMember(sortBySize(inputs), aggregate, (score, member) => {
+    allocationMeter.reserveOrThrow(2 * ESTIMATED_BYTES.pushed);
     scores.push(score);
     members.push(member);
     return true;
@@ -89,26 +89,26 @@ export function intersection(inputs: readonly Input[], aggregate: Aggregate): Re
   return sortEntries(scores, members);
 }
 
-export function union(inputs: readonly Input[], aggregate: Aggregate): Result {
+export function union(inputs: readonly Input[], aggregate: Aggregate): SortedEntries {
   const totals = new Dict<number>();
-  for (const input of smallestFirst(inputs))
-    eachEntry(input, (score, member) => {
-      const value = weighted(aggregate === 'count' ? 1 : score, input.weight);
-      workMeter.need(BYTES.member);
-      const slot = totals.enter(member, value);
-      if (slot >= 0) totals.setAt(slot, aggregated(totals.valueAt(slot), value, aggregate));
+  for (const input of sortBySize(inputs))
+    forEachEntry(input, (score, member) => {
+      const value = applyWeight(aggregate === 'count' ? 1 : score, input.weight);
+      allocationMeter.reserveOrThrow(ESTIMATED_BYTES.member);
+      const slot = totals.findOrInsert(member, value);
+      if (slot >= 0) totals.setAt(slot, aggregateScores(totals.valueAt(slot), value, aggregate));
     });
   return sortEntries(totals.values, totals.keys);
 }
 
-export function difference(inputs: readonly Input[]): Result {
+export function difference(inputs: readonly Input[]): SortedEntries {
   const [first, ...others] = inputs;
   const scores: number[] = [];
   const members: ByteString[] = [];
   if (first !== undefined)
-    eachEntry(first, (score, member) => {
+    forEachEntry(first, (score, member) => {
       if (others.some((other) => scoreIn(other, member) !== undefined)) return;
-      workMeter.need(2 * BYTES.pushed);
+      allocationMeter.reserveOrThrow(2 * ESTIMATED_BYTES.pushed);
       scores.push(score);
       members.push(member);
     });
@@ -116,8 +116,8 @@ export function difference(inputs: readonly Input[]): Result {
 }
 
 /** Sorts by score, then member. Scores are compared, not subtracted, because they may be infinite. */
-function sortEntries(scores: readonly number[], members: readonly ByteString[]): Result {
-  workMeter.need(members.length * BYTES.object);
+function sortEntries(scores: readonly number[], members: readonly ByteString[]): SortedEntries {
+  allocationMeter.reserveOrThrow(members.length * ESTIMATED_BYTES.object);
   const indexes = members.map((_, index) => index);
   indexes.sort((a, b) => {
     const one = scores[a] as number;

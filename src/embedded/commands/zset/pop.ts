@@ -5,7 +5,7 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
-import { workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter } from '../../../base/memory/work-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword, timeoutArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
@@ -13,20 +13,20 @@ import { keyAt, keyNum, keyRange } from '../../core/command/key-spec.ts';
 import { Block, type Outcome } from '../../core/command/outcome.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { writeZSet, ZSetValue } from '../../keyspace/value/zset.ts';
-import { scoredBytes } from './result.ts';
+import { lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
+import { scoredEntryBytes } from './result.ts';
 
 const NUMKEYS_NOT_POSITIVE = new ErrorReply('ERR numkeys should be greater than 0');
 const COUNT_NOT_POSITIVE = new ErrorReply('ERR count should be greater than 0');
 
 type PopSide = 'min' | 'max';
-const EXTREME = { min: 'lowest', max: 'highest' } as const;
-const EVENT = { min: 'zpopmin', max: 'zpopmax' } as const;
-const EFFECT = { min: 'ZPOPMIN', max: 'ZPOPMAX' } as const;
+const ADJECTIVE_BY_SIDE = { min: 'lowest', max: 'highest' } as const;
+const EVENT_BY_SIDE = { min: 'zpopmin', max: 'zpopmax' } as const;
+const PROPAGATED_COMMAND_BY_SIDE = { min: 'ZPOPMIN', max: 'ZPOPMAX' } as const;
 
 /** How many members to pop from which end, and whether the reply is an array of pairs or a flat array. */
 interface PopOptions {
-  readonly where: PopSide;
+  readonly side: PopSide;
   readonly count: number;
   readonly inPairs: boolean;
 }
@@ -36,31 +36,31 @@ function popMembers(
   ctx: Context,
   key: ByteString,
   zset: ZSetValue,
-  { where, count, inPairs }: PopOptions,
+  { side, count, inPairs }: PopOptions,
 ): Reply[] {
   const { entries } = zset;
   const { size } = entries;
   const taken = Math.min(count, size);
-  workMeter.need(taken * scoredBytes(inPairs));
+  allocationMeter.reserveOrThrow(taken * scoredEntryBytes(inPairs));
   const popped: Reply[] = [];
   const keep = inPairs
     ? (score: number, member: ByteString) => void popped.push([member, new Double(score)])
     : (score: number, member: ByteString) => void popped.push(member, new Double(score));
-  if (where === 'min') entries.deleteRange(0, taken, keep);
+  if (side === 'min') entries.deleteRange(0, taken, keep);
   else {
     entries.rangeReverse(size - taken, size, keep);
     entries.deleteRange(size - taken, size);
   }
-  ctx.wrote('z', EVENT[where], key, taken);
+  ctx.wrote('z', EVENT_BY_SIDE[side], key, taken);
   if (entries.size === 0) ctx.removeEmptied(key);
   return popped;
 }
 
-function popCommand(where: PopSide): Command {
+function popCommand(side: PopSide): Command {
   return command(
     {
-      name: `zpop${where}`,
-      summary: `Removes the members with the ${EXTREME[where]} scores from a sorted set and returns them.`,
+      name: `zpop${side}`,
+      summary: `Removes the members with the ${ADJECTIVE_BY_SIDE[side]} scores from a sorted set and returns them.`,
       since: '5.0.0',
       group: 'sorted-set',
       complexity: 'O(M*log N) where N is the size of the sorted set and M the number of members popped.',
@@ -75,9 +75,9 @@ function popCommand(where: PopSide): Command {
       if (argv.length > 3) throw SYNTAX;
       const counted = argv.length === 3;
       const count = counted ? boundedArg(arg(argv, 2), 0, Infinity, NOT_POSITIVE) : 1;
-      const zset = writeZSet(ctx, argv[1]);
+      const zset = lookUpZSetForWrite(ctx, argv[1]);
       if (zset === undefined || count === 0) return EMPTY_ARRAY;
-      return popMembers(ctx, argv[1], zset, { where, count, inPairs: counted && ctx.resp === 3 });
+      return popMembers(ctx, argv[1], zset, { side, count, inPairs: counted && ctx.resp === 3 });
     },
   );
 }
@@ -86,37 +86,37 @@ export const zpopmin = popCommand('min');
 export const zpopmax = popCommand('max');
 
 /** Pops one member for BZPOPMIN or BZPOPMAX. The reply is a flat array of key, member and score. */
-function popOne(ctx: Context, key: ByteString, zset: ZSetValue, where: PopSide): Reply {
-  const popped = popMembers(ctx, key, zset, { where, count: 1, inPairs: false });
-  ctx.effect(EFFECT[where], key);
+function popOne(ctx: Context, key: ByteString, zset: ZSetValue, side: PopSide): Reply {
+  const popped = popMembers(ctx, key, zset, { side, count: 1, inPairs: false });
+  ctx.effect(PROPAGATED_COMMAND_BY_SIDE[side], key);
   return [key, ...popped];
 }
 
 /** The arguments of ZMPOP and BZMPOP. */
-interface MultiPop {
+interface MultiPopRequest {
   readonly keys: readonly ByteString[];
-  readonly where: PopSide;
+  readonly side: PopSide;
   readonly count: number;
 }
 
-function popMany(ctx: Context, key: ByteString, zset: ZSetValue, { where, count }: MultiPop): Reply {
-  const popped = popMembers(ctx, key, zset, { where, count, inPairs: true });
-  ctx.effect(EFFECT[where], key, String(popped.length));
+function popMany(ctx: Context, key: ByteString, zset: ZSetValue, { side, count }: MultiPopRequest): Reply {
+  const popped = popMembers(ctx, key, zset, { side, count, inPairs: true });
+  ctx.effect(PROPAGATED_COMMAND_BY_SIDE[side], key, String(popped.length));
   return [key, popped];
 }
 
 /** Parses `numkeys key [key ...] MIN|MAX [COUNT count]` from index `from`. */
-function parseMultiPop(argv: Argv, from: number): MultiPop {
+function parseMultiPop(argv: Argv, from: number): MultiPopRequest {
   const numkeys = boundedArg(arg(argv, from), 1, Infinity, NUMKEYS_NOT_POSITIVE);
   const whereAt = from + numkeys + 1;
-  const where = isKeyword(argv[whereAt], 'MIN') ? 'min' : isKeyword(argv[whereAt], 'MAX') ? 'max' : undefined;
-  if (where === undefined) throw SYNTAX;
+  const side = isKeyword(argv[whereAt], 'MIN') ? 'min' : isKeyword(argv[whereAt], 'MAX') ? 'max' : undefined;
+  if (side === undefined) throw SYNTAX;
   let count: number | undefined;
   for (let i = whereAt + 1; i < argv.length; i += 2) {
     if (count !== undefined || !isKeyword(argv[i], 'COUNT') || i + 1 === argv.length) throw SYNTAX;
     count = boundedArg(arg(argv, i + 1), 1, Infinity, COUNT_NOT_POSITIVE);
   }
-  return { keys: argv.slice(from + 1, whereAt), where, count: count ?? 1 };
+  return { keys: argv.slice(from + 1, whereAt), side, count: count ?? 1 };
 }
 
 /** Pops from the first non-empty key. Returns undefined if all keys are empty. */
@@ -126,7 +126,7 @@ function popFirst(
   pop: (key: ByteString, zset: ZSetValue) => Reply,
 ): Reply | undefined {
   for (const key of keys) {
-    const zset = writeZSet(ctx, key);
+    const zset = lookUpZSetForWrite(ctx, key);
     if (zset !== undefined) return pop(key, zset);
   }
   return undefined;
@@ -168,11 +168,11 @@ function popOrWait(
   });
 }
 
-function blockingPop(where: PopSide): Command {
+function blockingPopCommand(where: PopSide): Command {
   return command(
     {
       name: `bzpop${where}`,
-      summary: `Pops the member with the ${EXTREME[where]} score from the first non-empty sorted set, blocking if all are empty.`,
+      summary: `Pops the member with the ${ADJECTIVE_BY_SIDE[where]} score from the first non-empty sorted set, blocking if all are empty.`,
       since: '5.0.0',
       group: 'sorted-set',
       complexity: 'O(log N) where N is the size of the sorted set.',
@@ -191,8 +191,8 @@ function blockingPop(where: PopSide): Command {
   );
 }
 
-export const bzpopmin = blockingPop('min');
-export const bzpopmax = blockingPop('max');
+export const bzpopmin = blockingPopCommand('min');
+export const bzpopmax = blockingPopCommand('max');
 
 export const bzmpop = command(
   {

@@ -1,7 +1,7 @@
 /** ZRANDMEMBER: returns random members of a sorted set, optionally with their scores. */
 
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter } from '../../../base/memory/work-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
@@ -13,15 +13,15 @@ import {
   randomIndexesWithRepeats,
 } from '../../core/command/sample.ts';
 import { command } from '../../core/run/handler.ts';
-import { readZSet, type ZSetValue } from '../../keyspace/value/zset.ts';
-import { entriesReply, scoredBytes } from './result.ts';
+import { lookUpZSetForRead, type ZSetValue } from '../../keyspace/value/zset.ts';
+import { entriesReply, scoredEntryBytes } from './result.ts';
 
 const COUNT_OUT_OF_RANGE = new ErrorReply('ERR value is out of range');
 /**
  * The limit on the count when WITHSCORES is given. It is half the 64-bit range, because the reply has two elements per
  * member.
  */
-const MAX_WITH_SCORES = 2 ** 62;
+const MAX_COUNT_WITH_SCORES = 2 ** 62;
 
 export const zrandmember = command(
   {
@@ -41,14 +41,14 @@ export const zrandmember = command(
   (ctx, argv) => {
     const random = () => ctx.world.random();
     if (argv.length === 2) {
-      const entries = readZSet(ctx, argv[1])?.entries;
+      const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
       return entries === undefined ? null : entries.memberAt(randomIndex(entries.size, random));
     }
     const count = pickCountArg(arg(argv, 2));
     const withScores = argv.length > 3;
     if (argv.length > 4 || (withScores && !isKeyword(argv[3], 'WITHSCORES'))) throw SYNTAX;
-    if (withScores && Math.abs(count) >= MAX_WITH_SCORES) throw COUNT_OUT_OF_RANGE;
-    const zset = readZSet(ctx, argv[1]);
+    if (withScores && Math.abs(count) >= MAX_COUNT_WITH_SCORES) throw COUNT_OUT_OF_RANGE;
+    const zset = lookUpZSetForRead(ctx, argv[1]);
     if (zset === undefined || count === 0) return EMPTY_ARRAY;
     const { size } = zset;
     if (count >= size)
@@ -62,7 +62,7 @@ export const zrandmember = command(
 );
 
 function scoredReply({ entries }: ZSetValue, indexes: readonly number[], resp: 2 | 3): Reply {
-  workMeter.need(indexes.length * scoredBytes(resp === 3));
+  allocationMeter.reserveOrThrow(indexes.length * scoredEntryBytes(resp === 3));
   const reply: Reply[] = [];
   for (const index of indexes) {
     const member = entries.memberAt(index);

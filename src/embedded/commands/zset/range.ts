@@ -5,17 +5,17 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readZSet, type ZSetValue } from '../../keyspace/value/zset.ts';
+import { lookUpZSetForRead, type ZSetValue } from '../../keyspace/value/zset.ts';
 import type { RankRange } from '../../keyspace/value/zset-entry.ts';
-import { applyLimit, lexRange, rankRange, reverseRanks, scoreRange } from './interval.ts';
-import { entriesReply, scoresAsStored, storeResult, WITH_SCORES } from './result.ts';
+import { applyLimit, parseLexRange, parseScoreRange, rankRange, reverseRanks } from './interval.ts';
+import { entriesReply, scoresAsStored, storeResult, WITH_SCORES_REPLY_TYPE } from './result.ts';
 
 const LIMIT_BY_RANK = new ErrorReply(
   'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
@@ -70,11 +70,11 @@ function parseRange(
   const { offset, limit } = query;
   const reverse = query.reverse === true;
   if (query.by === 'score') {
-    const range = reverse ? scoreRange(second, first, ctx) : scoreRange(first, second, ctx);
+    const range = reverse ? parseScoreRange(second, first, ctx) : parseScoreRange(first, second, ctx);
     return (zset) => applyLimit(zset.scoreRanks(range), offset, limit, reverse);
   }
   if (query.by === 'lex') {
-    const range = reverse ? lexRange(second, first) : lexRange(first, second);
+    const range = reverse ? parseLexRange(second, first) : parseLexRange(first, second);
     return (zset) => applyLimit(zset.lexRanks(range, { reverse, offset }), 0, limit, reverse);
   }
   const start = integerArg(first);
@@ -88,7 +88,7 @@ function parseRange(
 function rangeReply(ctx: Context, argv: Argv<-4>, implied: ImpliedOptions): Reply {
   const query = parseQuery(argv, 4, implied, false);
   const ranksIn = parseRange(ctx, [arg(argv, 2), arg(argv, 3)], query);
-  const zset = readZSet(ctx, argv[1]);
+  const zset = lookUpZSetForRead(ctx, argv[1]);
   if (zset === undefined) return EMPTY_ARRAY;
   const { withScores } = query;
   return entriesReply(zset, ranksIn(zset), { reverse: query.reverse === true, withScores, resp: ctx.resp });
@@ -120,7 +120,7 @@ export const zrange = rangeCommand(
     since: '1.2.0',
     syntax:
       'key start<string> stop<string> [sortby(BYSCORE|BYLEX) +6.2.0] [REV +6.2.0] [LIMIT offset_count(offset count) +6.2.0] [WITHSCORES]',
-    reply: WITH_SCORES,
+    reply: WITH_SCORES_REPLY_TYPE,
   },
   {},
 );
@@ -131,7 +131,7 @@ export const zrevrange = rangeCommand(
     summary: 'Returns a range of a sorted set by rank, from the highest score down.',
     since: '1.2.0',
     syntax: 'key start stop [WITHSCORES]',
-    reply: WITH_SCORES,
+    reply: WITH_SCORES_REPLY_TYPE,
     deprecated: ['6.2.0', '`ZRANGE` with `REV`'],
   },
   { by: 'rank', reverse: true },
@@ -143,7 +143,7 @@ export const zrangebyscore = rangeCommand(
     summary: 'Returns the members of a sorted set with scores in a range.',
     since: '1.0.5',
     syntax: 'key min<double> max<double> [WITHSCORES +2.0.0] [LIMIT offset_count(offset count)]',
-    reply: WITH_SCORES,
+    reply: WITH_SCORES_REPLY_TYPE,
     deprecated: ['6.2.0', '`ZRANGE` with `BYSCORE`'],
   },
   { by: 'score', reverse: false },
@@ -155,7 +155,7 @@ export const zrevrangebyscore = rangeCommand(
     summary: 'Returns the members of a sorted set with scores in a range, from the highest down.',
     since: '2.2.0',
     syntax: 'key max<double> min<double> [WITHSCORES] [LIMIT offset_count(offset count)]',
-    reply: WITH_SCORES,
+    reply: WITH_SCORES_REPLY_TYPE,
     history: ['2.1.6 Range bounds can be exclusive.'],
     deprecated: ['6.2.0', '`ZRANGE` with `REV` and `BYSCORE`'],
   },
@@ -203,18 +203,18 @@ export const zrangestore = command(
   (ctx, argv) => {
     const query = parseQuery(argv, 5, {}, true);
     const ranksIn = parseRange(ctx, [arg(argv, 3), arg(argv, 4)], query);
-    const source = readZSet(ctx, argv[2]);
+    const source = lookUpZSetForRead(ctx, argv[2]);
     const scores: number[] = [];
     const members: ByteString[] = [];
     if (source !== undefined) {
       const { start, stop } = ranksIn(source);
-      workMeter.need(Math.max(0, stop - start) * 2 * BYTES.pushed);
+      allocationMeter.reserveOrThrow(Math.max(0, stop - start) * 2 * ESTIMATED_BYTES.pushed);
       source.entries.range(start, stop, (score, member) => {
         scores.push(score);
         members.push(member);
       });
     }
-    const gathered = { reverse: query.reverse === true, isCounted: (query.by ?? 'rank') === 'rank' };
+    const gathered = { reverse: query.reverse === true, isSizeKnown: (query.by ?? 'rank') === 'rank' };
     const result = { scores: scoresAsStored({ scores, members }, gathered, ctx.config), members };
     return storeResult(ctx, argv[1], result, 'zrangestore');
   },

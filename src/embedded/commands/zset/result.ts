@@ -1,7 +1,7 @@
 /** Turns the result of a sorted set command into a reply, or stores it at a key. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { Double, type Reply } from '../../../base/reply.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -9,24 +9,24 @@ import { ZSetValue } from '../../keyspace/value/zset.ts';
 import type { EntryVisitor, RankRange } from '../../keyspace/value/zset-entry.ts';
 
 /** The heap size of a member and its score in a reply. */
-export function scoredBytes(inPairs: boolean): number {
-  return BYTES.pushed + BYTES.object + (inPairs ? BYTES.object : 0);
+export function scoredEntryBytes(inPairs: boolean): number {
+  return ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.object + (inPairs ? ESTIMATED_BYTES.object : 0);
 }
 
 /** The reply type of commands that return members, optionally with scores. */
-export const WITH_SCORES = 'string[] | [string double][] with WITHSCORES';
+export const WITH_SCORES_REPLY_TYPE = 'string[] | [string double][] with WITHSCORES';
 
 /** Entries sorted by score, then by member. Members are unique. */
-export interface Result {
+export interface SortedEntries {
   readonly scores: readonly number[];
   readonly members: readonly ByteString[];
 }
 
 /** Stores a result at a key, replacing any value; an empty result removes the key. Returns the size. */
-export function storeResult(ctx: Context, key: ByteString, result: Result, event: string): Reply {
+export function storeResult(ctx: Context, key: ByteString, result: SortedEntries, event: string): Reply {
   const { scores, members } = result;
   if (members.length > 0) {
-    workMeter.need(members.length * BYTES.member);
+    allocationMeter.reserveOrThrow(members.length * ESTIMATED_BYTES.member);
     ctx.db.replace(key, ZSetValue.fromSorted(scores, members, ctx.config));
     ctx.wrote('z', event, key);
   } else if (ctx.db.delete(key)) ctx.wrote('g', 'del', key);
@@ -37,7 +37,7 @@ export function storeResult(ctx: Context, key: ByteString, result: Result, event
 export interface RangeSelection {
   readonly reverse: boolean;
   /** True for a range by rank, where Redis knows the number of entries before it stores them. */
-  readonly isCounted: boolean;
+  readonly isSizeKnown: boolean;
 }
 
 /**
@@ -46,12 +46,12 @@ export interface RangeSelection {
  * skiplist from the start if it knows in advance that there are too many entries.
  */
 export function scoresAsStored(
-  { scores, members }: Result,
-  { reverse, isCounted }: RangeSelection,
+  { scores, members }: SortedEntries,
+  { reverse, isSizeKnown }: RangeSelection,
   config: Config,
 ): readonly number[] {
   const maxEntries = config['zset-max-listpack-entries'];
-  if (!scores.some((score) => Object.is(score, -0)) || (isCounted && members.length > maxEntries))
+  if (!scores.some((score) => Object.is(score, -0)) || (isSizeKnown && members.length > maxEntries))
     return scores;
   const isTooLong = (member: ByteString): boolean => member.length > config['zset-max-listpack-value'];
   const order = reverse ? [...members].reverse() : members;
@@ -72,19 +72,21 @@ export interface ReplyFormat {
 export function entriesReply(zset: ZSetValue, { start, stop }: RankRange, format: ReplyFormat): Reply {
   const reply: Reply[] = [];
   if (start >= stop) return reply;
-  workMeter.need((stop - start) * (format.withScores ? scoredBytes(format.resp === 3) : BYTES.pushed));
-  const visit = collector(reply, format.withScores, format.resp);
+  allocationMeter.reserveOrThrow(
+    (stop - start) * (format.withScores ? scoredEntryBytes(format.resp === 3) : ESTIMATED_BYTES.pushed),
+  );
+  const visit = createReplyCollector(reply, format.withScores, format.resp);
   if (format.reverse) zset.entries.rangeReverse(start, stop, visit);
   else zset.entries.range(start, stop, visit);
   return reply;
 }
 
 /** Builds the reply for a result, lowest score first. */
-export function resultReply({ scores, members }: Result, withScores: boolean, resp: 2 | 3): Reply {
+export function resultReply({ scores, members }: SortedEntries, withScores: boolean, resp: 2 | 3): Reply {
   if (!withScores) return members;
-  workMeter.need(members.length * scoredBytes(resp === 3));
+  allocationMeter.reserveOrThrow(members.length * scoredEntryBytes(resp === 3));
   const reply: Reply[] = [];
-  const visit = collector(reply, withScores, resp);
+  const visit = createReplyCollector(reply, withScores, resp);
   for (let at = 0; at < members.length; at++) visit(scores[at] as number, members[at] as ByteString);
   return reply;
 }
@@ -92,7 +94,7 @@ export function resultReply({ scores, members }: Result, withScores: boolean, re
 /**
  * Returns a visitor that appends entries to `reply`. Members with scores are a flat array in RESP2, and pairs in RESP3.
  */
-function collector(reply: Reply[], withScores: boolean, resp: 2 | 3): EntryVisitor {
+function createReplyCollector(reply: Reply[], withScores: boolean, resp: 2 | 3): EntryVisitor {
   if (!withScores) return (_, member) => void reply.push(member);
   if (resp === 2) return (score, member) => void reply.push(member, new Double(score));
   return (score, member) => void reply.push([member, new Double(score)]);

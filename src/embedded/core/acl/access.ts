@@ -4,7 +4,7 @@ import { type Command, FLAGS } from '../command/command.ts';
 import { keyPositions } from '../command/key-spec.ts';
 import { databasesUsed } from './database-use.ts';
 import type { DeniedAttempt } from './denial-log.ts';
-import type { KeyUse, Selector } from './selector.ts';
+import type { RequiredKeyAccess, Selector } from './selector.ts';
 import type { User } from './user.ts';
 
 /** A request's arguments, and the database that its connection has selected. */
@@ -28,7 +28,9 @@ const CHECK_ORDER = { database: 0, command: 1, key: 2, channel: 3 } as const;
 /**
  * For each pub/sub command: whether all its arguments are channels or only the first, and whether they are patterns.
  */
-const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly arePatterns: boolean }>> = {
+const CHANNEL_ARGS_BY_COMMAND: Readonly<
+  Record<string, { readonly all: boolean; readonly arePatterns: boolean }>
+> = {
   publish: { all: false, arePatterns: false },
   spublish: { all: false, arePatterns: false },
   subscribe: { all: true, arePatterns: false },
@@ -49,7 +51,7 @@ export function denialMessage(
 export function findDenial(user: User, command: Command, request: AclRequest): Denial | undefined {
   let reported: Denial | undefined;
   for (const selector of user.selectors) {
-    const denial = deniedBy(selector, command, request);
+    const denial = checkSelector(selector, command, request);
     if (denial === undefined) return undefined;
     const isFurther =
       reported === undefined ||
@@ -60,38 +62,51 @@ export function findDenial(user: User, command: Command, request: AclRequest): D
   return reported;
 }
 
-function deniedBy(selector: Selector, command: Command, { argv, db }: AclRequest): Denial | undefined {
-  const database = selector.hasAllDatabases ? undefined : deniedDatabase(selector, command, { argv, db });
+function checkSelector(selector: Selector, command: Command, { argv, db }: AclRequest): Denial | undefined {
+  const database = selector.hasAllDatabases
+    ? undefined
+    : checkDatabaseAccess(selector, command, { argv, db });
   if (database !== undefined) return database;
   if ((command.mask & FLAGS.no_auth) === 0 && !selector.commands.has(command, argv))
     return { reason: 'command', position: 0 };
-  return deniedKey(selector, command, argv) ?? deniedChannel(selector, command, argv);
+  return checkKeyAccess(selector, command, argv) ?? checkChannelAccess(selector, command, argv);
 }
 
-function deniedDatabase(selector: Selector, command: Command, { argv, db }: AclRequest): Denial | undefined {
+function checkDatabaseAccess(
+  selector: Selector,
+  command: Command,
+  { argv, db }: AclRequest,
+): Denial | undefined {
   const denied = databasesUsed(command, argv, db.index).find(
     ({ database }) => !selector.mayUseDatabase(database),
   );
   return denied && { reason: 'database', position: denied.position };
 }
 
-function deniedKey(selector: Selector, command: Command, argv: readonly ByteString[]): Denial | undefined {
+function checkKeyAccess(
+  selector: Selector,
+  command: Command,
+  argv: readonly ByteString[],
+): Denial | undefined {
   for (const spec of command.keys ?? []) {
     const flags = (spec.flagsOf?.(argv) ?? spec.flags).toUpperCase();
     if (flags.includes('NOT_KEY')) continue;
-    const use: KeyUse = { read: flags.includes('ACCESS'), write: /INSERT|DELETE|UPDATE/.test(flags) };
+    const use: RequiredKeyAccess = {
+      read: flags.includes('ACCESS'),
+      write: /INSERT|DELETE|UPDATE/.test(flags),
+    };
     for (const position of keyPositions([spec], argv) ?? [])
       if (!selector.mayUseKey(argv[position] as ByteString, use)) return { reason: 'key', position };
   }
   return undefined;
 }
 
-function deniedChannel(
+function checkChannelAccess(
   selector: Selector,
   { name }: Command,
   argv: readonly ByteString[],
 ): Denial | undefined {
-  const where = CHANNELS[name];
+  const where = CHANNEL_ARGS_BY_COMMAND[name];
   if (where === undefined) return undefined;
   const end = where.all ? argv.length : 2;
   for (let position = 1; position < end; position++)

@@ -13,12 +13,12 @@ export class CommandSet {
   readonly #commands: CommandTable;
   /** Commands that differ from the initial rule: allowed after `-@all`, or not allowed after `+@all`. */
   readonly #exceptions = new Set<Command['id']>();
-  readonly #firstArguments = new Map<Command['id'], readonly string[]>();
+  readonly #allowedFirstArgs = new Map<Command['id'], readonly string[]>();
   /** The rules applied since the initial `+@all` or `-@all`, in order, such as `+@read` and `-get`. */
   #rules: readonly string[] = [];
   readonly #keepsRules: boolean;
   /** True if the initial rule is `+@all`, so that every command not in `#exceptions` is allowed. */
-  #beganWithAll = false;
+  #allowsAllByDefault = false;
 
   /** @param keepsRules whether `describe` returns the rules as they were given, like Redis 7.2 and later */
   constructor(commands: CommandTable, keepsRules = false) {
@@ -28,20 +28,20 @@ export class CommandSet {
 
   /** Whether all commands are allowed. */
   get isAll(): boolean {
-    return this.#beganWithAll && this.#exceptions.size === 0;
+    return this.#allowsAllByDefault && this.#exceptions.size === 0;
   }
 
   setAll(isAllowed: boolean): void {
     this.#exceptions.clear();
-    this.#firstArguments.clear();
+    this.#allowedFirstArgs.clear();
     this.#rules = [];
-    this.#beganWithAll = isAllowed;
+    this.#allowsAllByDefault = isAllowed;
   }
 
   /** Allows or forbids the commands of a category. @throws AclRuleError for an unknown category */
   setCategory(category: string, isAllowed: boolean): void {
     const found = this.#commands.categories.of.get(category) ?? throwRuleError('unknown');
-    for (const command of found) this.#set(command, isAllowed);
+    for (const command of found) this.#setAllowed(command, isAllowed);
     this.#recordRule(`@${category}`, isAllowed);
   }
 
@@ -53,7 +53,7 @@ export class CommandSet {
   setCommand(name: string, isAllowed: boolean): void {
     const command = this.#commands.withFullName(name);
     if (command !== undefined) {
-      this.#set(command, isAllowed);
+      this.#setAllowed(command, isAllowed);
       this.#recordRule(name, isAllowed);
       return;
     }
@@ -64,24 +64,24 @@ export class CommandSet {
     if (name.slice(0, bar).includes('|')) throwRuleError('argumentOfSubcommand');
     if (argument === '') throwRuleError('syntax');
     if (parent.subcommands !== undefined) throwRuleError('unknown');
-    const known = this.#firstArguments.get(parent.id) ?? [];
+    const known = this.#allowedFirstArgs.get(parent.id) ?? [];
     const isKnown = known.some((each) => each.toLowerCase() === argument.toLowerCase());
-    if (!isKnown) this.#firstArguments.set(parent.id, [...known, argument]);
+    if (!isKnown) this.#allowedFirstArgs.set(parent.id, [...known, argument]);
     this.#recordRule(name, isAllowed);
   }
 
   has(command: Command, argv: readonly string[]): boolean {
     if (this.#allows(command)) return true;
     const given = argv[command.fullName.includes('|') ? 2 : 1]?.toLowerCase();
-    return this.#firstArguments.get(command.id)?.some((each) => each.toLowerCase() === given) ?? false;
+    return this.#allowedFirstArgs.get(command.id)?.some((each) => each.toLowerCase() === given) ?? false;
   }
 
   clone(): CommandSet {
     const copy = new CommandSet(this.#commands, this.#keepsRules);
     copy.#rules = this.#rules;
-    copy.#beganWithAll = this.#beganWithAll;
+    copy.#allowsAllByDefault = this.#allowsAllByDefault;
     for (const id of this.#exceptions) copy.#exceptions.add(id);
-    for (const [id, words] of this.#firstArguments) copy.#firstArguments.set(id, words);
+    for (const [id, words] of this.#allowedFirstArgs) copy.#allowedFirstArgs.set(id, words);
     return copy;
   }
 
@@ -91,9 +91,9 @@ export class CommandSet {
    */
   describe(keepsRules = false): string {
     if (keepsRules || this.#keepsRules)
-      return [this.#beganWithAll ? '+@all' : '-@all', ...this.#rules].join(' ');
-    const isAdded = !this.#beganWithAll;
-    if (this.#exceptions.size + this.#firstArguments.size === 0) return isAdded ? '-@all' : '+@all';
+      return [this.#allowsAllByDefault ? '+@all' : '-@all', ...this.#rules].join(' ');
+    const isAdded = !this.#allowsAllByDefault;
+    if (this.#exceptions.size + this.#allowedFirstArgs.size === 0) return isAdded ? '-@all' : '+@all';
     const sign = isAdded ? '+' : '-';
     const described = new CommandSet(this.#commands);
     described.setAll(!isAdded);
@@ -114,10 +114,10 @@ export class CommandSet {
       const isAllowed = this.#allows(command);
       if (described.#allows(command) !== isAllowed) {
         rules.push(`${isAllowed ? '+' : '-'}${command.fullName}`);
-        described.#set(command, isAllowed);
+        described.#setAllowed(command, isAllowed);
       }
       if (isAllowed) continue;
-      for (const word of this.#firstArguments.get(command.id) ?? [])
+      for (const word of this.#allowedFirstArgs.get(command.id) ?? [])
         rules.push(`+${command.fullName}|${word}`);
     }
     return rules.join(' ');
@@ -157,15 +157,15 @@ export class CommandSet {
   }
 
   #allows({ id }: Command): boolean {
-    return this.#exceptions.has(id) !== this.#beganWithAll;
+    return this.#exceptions.has(id) !== this.#allowsAllByDefault;
   }
 
   /** Allows or forbids a command, with all its subcommands. */
-  #set(command: Command, isAllowed: boolean): void {
+  #setAllowed(command: Command, isAllowed: boolean): void {
     for (const { id } of [command, ...(command.subcommands ?? [])]) {
-      if (isAllowed === this.#beganWithAll) this.#exceptions.delete(id);
+      if (isAllowed === this.#allowsAllByDefault) this.#exceptions.delete(id);
       else this.#exceptions.add(id);
     }
-    this.#firstArguments.delete(command.id);
+    this.#allowedFirstArgs.delete(command.id);
   }
 }

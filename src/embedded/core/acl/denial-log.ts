@@ -21,7 +21,7 @@ export interface LogEntry extends DeniedAttempt {
 
 const MERGE_WINDOW_MS = 60_000;
 /** How many recent entries are searched for a duplicate of a new denial. */
-const COMPARED_ENTRIES = 10;
+const DUPLICATE_SEARCH_DEPTH = 10;
 
 export class DenialLog {
   /** The number of denials for each reason. */
@@ -42,7 +42,7 @@ export class DenialLog {
   /** Logs a denial, keeping at most `maxEntries` entries (`acllog-max-len`). */
   add(attempt: DeniedAttempt, maxEntries: number): void {
     this.counts[attempt.reason]++;
-    const same = this.#entries.slice(0, COMPARED_ENTRIES).find((entry) => isSame(entry, attempt));
+    const same = this.#entries.slice(0, DUPLICATE_SEARCH_DEPTH).find((entry) => isSame(entry, attempt));
     const others = this.#entries.filter((entry) => entry !== same);
     const { id, firstAtMs, count } = same ?? { id: this.#nextId++, firstAtMs: attempt.atMs, count: 0 };
     this.#entries = [{ ...attempt, id, firstAtMs, count: count + 1 }, ...others].slice(0, maxEntries);

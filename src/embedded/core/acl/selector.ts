@@ -19,13 +19,13 @@ interface ChannelPattern {
 }
 
 /** The kinds of access that a command needs to a key. */
-export interface KeyUse {
+export interface RequiredKeyAccess {
   readonly read: boolean;
   readonly write: boolean;
 }
 
 /** Characters that patterns may not contain, because rules are separated by whitespace. */
-const BLANK = /[\s\0]/;
+const WHITESPACE_OR_NUL_PATTERN = /[\s\0]/;
 
 export class Selector {
   readonly commands: CommandSet;
@@ -76,9 +76,9 @@ export class Selector {
     else if (word === 'resetchannels') this.#channels = [];
     else if (word === 'allcommands' || word === '+@all') this.commands.setAll(true);
     else if (word === 'nocommands' || word === '-@all') this.commands.setAll(false);
-    else if (rule[0] === '~' || rule[0] === '%') this.#addKeys(rule);
-    else if (rule[0] === '&') this.#addChannels(rule.slice(1));
-    else if (rule[0] === '+' || rule[0] === '-') this.#setCommands(rule);
+    else if (rule[0] === '~' || rule[0] === '%') this.#addKeyPattern(rule);
+    else if (rule[0] === '&') this.#addChannelPattern(rule.slice(1));
+    else if (rule[0] === '+' || rule[0] === '-') this.#applyCommandRule(rule);
     else if (!this.#limitsDatabases) throwRuleError('syntax');
     else if (word === 'alldbs') this.#databases = undefined;
     else if (word === 'resetdbs') this.#databases = [];
@@ -86,7 +86,7 @@ export class Selector {
     else throwRuleError('syntax');
   }
 
-  mayUseKey(key: ByteString, use: KeyUse): boolean {
+  mayUseKey(key: ByteString, use: RequiredKeyAccess): boolean {
     if (this.#keys === undefined) return true;
     return this.#keys.some(
       ({ matches, read, write }) => (read || !use.read) && (write || !use.write) && matches(key),
@@ -144,12 +144,13 @@ export class Selector {
       .join(' ');
   }
 
-  #addKeys(rule: string): void {
+  #addKeyPattern(rule: string): void {
     const [, sort, text] =
       /^(~|%(?:rw?|wr?)~)(.*)$/is.exec(rule) ??
       throwRuleError(this.#keys === undefined ? 'keysAfterAll' : 'syntax');
     if (this.#keys === undefined) throwRuleError('keysAfterAll');
-    if (text === undefined || sort === undefined || BLANK.test(text)) throwRuleError('syntax');
+    if (text === undefined || sort === undefined || WHITESPACE_OR_NUL_PATTERN.test(text))
+      throwRuleError('syntax');
     const known = this.#keys.find((pattern) => pattern.text === text);
     const added: KeyPattern = {
       text,
@@ -163,14 +164,14 @@ export class Selector {
         : this.#keys.map((each) => (each === known ? added : each));
   }
 
-  #addChannels(text: string): void {
+  #addChannelPattern(text: string): void {
     if (this.#channels === undefined) throwRuleError('channelsAfterAll');
-    if (BLANK.test(text)) throwRuleError('syntax');
+    if (WHITESPACE_OR_NUL_PATTERN.test(text)) throwRuleError('syntax');
     if (this.#channels.some((pattern) => pattern.text === text)) return;
     this.#channels = [...this.#channels, { text, matches: compileGlob(bytes(text)) }];
   }
 
-  #setCommands(rule: string): void {
+  #applyCommandRule(rule: string): void {
     const isAllowed = rule[0] === '+';
     if (rule[1] === '@') this.commands.setCategory(rule.slice(2).toLowerCase(), isAllowed);
     else this.commands.setCommand(rule.slice(1), isAllowed);

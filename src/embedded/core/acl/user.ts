@@ -2,13 +2,13 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { crypto } from '../../../base/platform/node.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { CommandTable } from '../command/command-table.ts';
 import { CommandSet } from './command-set.ts';
 import { throwRuleError } from './rule-error.ts';
 import { Selector } from './selector.ts';
 
-const HASH = /^[0-9a-f]{64}$/;
+const PASSWORD_HASH_PATTERN = /^[0-9a-f]{64}$/;
 
 /** The engine settings that apply to all users. */
 export interface UserSettings {
@@ -16,7 +16,7 @@ export interface UserSettings {
   /** `acl-pubsub-default` determines whether new selectors can access all channels. */
   readonly config: { readonly 'acl-pubsub-default': 'allchannels' | 'resetchannels' };
   readonly compat: Pick<
-    Behaviour,
+    ServerBehaviour,
     | 'release'
     | 'sanitizesPayloads'
     | 'ignoresPayloadFlag'
@@ -34,8 +34,8 @@ export class User {
   /** The `nopass` flag: any password is accepted. */
   hasNoPassword = false;
   /** The flag for sanitising RESTORE payloads. It is stored but has no effect, since payloads are always validated. */
-  #payloads: 'sanitize-payload' | 'skip-sanitize-payload' | undefined;
-  #passwords: readonly string[] = [];
+  #sanitizePayloadFlag: 'sanitize-payload' | 'skip-sanitize-payload' | undefined;
+  #passwordHashes: readonly string[] = [];
   /** The first selector holds the user's root permissions. The others come from rules in parentheses. */
   #selectors: readonly Selector[];
   #isUnrestricted = false;
@@ -44,7 +44,7 @@ export class User {
     this.name = name;
     this.terms = terms;
     this.#selectors = [this.#newSelector()];
-    if (terms.compat.sanitizesPayloads) this.#payloads = 'sanitize-payload';
+    if (terms.compat.sanitizesPayloads) this.#sanitizePayloadFlag = 'sanitize-payload';
   }
 
   get selectors(): readonly Selector[] {
@@ -53,7 +53,7 @@ export class User {
 
   /** SHA-256 of each password, in hex. */
   get passwords(): readonly string[] {
-    return this.#passwords;
+    return this.#passwordHashes;
   }
 
   /** Whether the user may do everything, so that requests need no permission check. */
@@ -72,8 +72,8 @@ export class User {
   accepts(password: ByteString): boolean {
     if (!this.isEnabled) return false;
     if (this.hasNoPassword) return true;
-    const given = Buffer.from(hashOf(password));
-    return this.#passwords.filter((hash) => crypto.timingSafeEqual(Buffer.from(hash), given)).length > 0;
+    const given = Buffer.from(hashPassword(password));
+    return this.#passwordHashes.filter((hash) => crypto.timingSafeEqual(Buffer.from(hash), given)).length > 0;
   }
 
   /**
@@ -86,7 +86,7 @@ export class User {
     next.copyFrom(this);
     for (const rule of rules) {
       onRule(rule);
-      if (rule !== '') next.#apply(rule);
+      if (rule !== '') next.#applyRule(rule);
     }
     this.copyFrom(next);
   }
@@ -94,8 +94,8 @@ export class User {
   copyFrom(other: User): void {
     this.isEnabled = other.isEnabled;
     this.hasNoPassword = other.hasNoPassword;
-    this.#payloads = other.#payloads;
-    this.#passwords = other.#passwords;
+    this.#sanitizePayloadFlag = other.#sanitizePayloadFlag;
+    this.#passwordHashes = other.#passwordHashes;
     this.#selectors = other.#selectors.map((selector) => selector.clone());
     this.#isUnrestricted = this.#selectors.some((selector) => selector.isUnrestricted);
   }
@@ -105,28 +105,31 @@ export class User {
     return [
       this.isEnabled ? 'on' : 'off',
       ...(this.hasNoPassword ? ['nopass'] : []),
-      ...(this.#payloads === undefined || this.terms.compat.ignoresPayloadFlag ? [] : [this.#payloads]),
+      ...(this.#sanitizePayloadFlag === undefined || this.terms.compat.ignoresPayloadFlag
+        ? []
+        : [this.#sanitizePayloadFlag]),
     ];
   }
 
   /** Returns ACL rules that reproduce this user. See CommandSet.describe for `keepsRules`. */
   describe(keepsRules?: boolean): string {
     const [own, ...others] = this.#selectors.map((selector) => selector.describe(keepsRules));
-    const passwords = this.#passwords.map((hash) => `#${hash}`);
+    const passwords = this.#passwordHashes.map((hash) => `#${hash}`);
     return [...this.flags(), ...passwords, own, ...others.map((each) => `(${each})`)].join(' ');
   }
 
-  #apply(rule: string): void {
+  #applyRule(rule: string): void {
     const word = rule.toLowerCase();
     if (word === 'on' || word === 'off') this.isEnabled = word === 'on';
-    else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload') this.#payloads = word;
+    else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload')
+      this.#sanitizePayloadFlag = word;
     else if (word === 'nopass' || word === 'resetpass') {
       this.hasNoPassword = word === 'nopass';
-      this.#passwords = [];
+      this.#passwordHashes = [];
     } else if (word === 'clearselectors') this.#selectors = this.#selectors.slice(0, 1);
     else if (word === 'reset') {
       this.copyFrom(new User(this.name, this.terms));
-      this.#payloads = 'sanitize-payload';
+      this.#sanitizePayloadFlag = 'sanitize-payload';
     } else if (/^[>#<!]/.test(rule)) this.#changePassword(rule);
     else if (rule.startsWith('(') && rule.endsWith(')')) this.#addSelector(rule.slice(1, -1));
     else this.#selectors[0]?.apply(rule);
@@ -134,14 +137,14 @@ export class User {
 
   #changePassword(rule: string): void {
     const isHash = rule[0] === '#' || rule[0] === '!';
-    const hash = isHash ? rule.slice(1) : hashOf(rule.slice(1) as ByteString);
-    if (isHash && !HASH.test(hash)) throwRuleError('notHash');
-    const others = this.#passwords.filter((each) => each !== hash);
+    const hash = isHash ? rule.slice(1) : hashPassword(rule.slice(1) as ByteString);
+    if (isHash && !PASSWORD_HASH_PATTERN.test(hash)) throwRuleError('notHash');
+    const others = this.#passwordHashes.filter((each) => each !== hash);
     if (rule[0] === '<' || rule[0] === '!') {
-      if (others.length === this.#passwords.length) throwRuleError('noSuchPassword');
-      this.#passwords = others;
+      if (others.length === this.#passwordHashes.length) throwRuleError('noSuchPassword');
+      this.#passwordHashes = others;
     } else {
-      if (others.length === this.#passwords.length) this.#passwords = [...others, hash];
+      if (others.length === this.#passwordHashes.length) this.#passwordHashes = [...others, hash];
       this.hasNoPassword = false;
     }
   }
@@ -160,7 +163,7 @@ export class User {
   }
 }
 
-function hashOf(password: ByteString): string {
+function hashPassword(password: ByteString): string {
   return crypto.createHash('sha256').update(password, 'latin1').digest('hex');
 }
 
@@ -170,7 +173,7 @@ function hashOf(password: ByteString): string {
  */
 export function joinSelectors(
   words: readonly string[],
-  { joinsOpenSelectors }: Pick<Behaviour, 'joinsOpenSelectors'>,
+  { joinsOpenSelectors }: Pick<ServerBehaviour, 'joinsOpenSelectors'>,
 ): {
   readonly rules: readonly string[];
   readonly unmatched: string | undefined;

@@ -3,7 +3,7 @@ import { type ByteString, bytes, compareBytes } from '../../../base/bytes.ts';
 import { DenialLog } from './denial-log.ts';
 import { User, type UserSettings } from './user.ts';
 
-const DEFAULT = bytes('default');
+const DEFAULT_USER_NAME = bytes('default');
 
 export class Users {
   readonly default: User;
@@ -13,7 +13,7 @@ export class Users {
 
   constructor(settings: UserSettings) {
     this.#settings = settings;
-    this.default = this.add(this.draft(DEFAULT));
+    this.default = this.add(this.draft(DEFAULT_USER_NAME));
     this.default.apply(['on', 'nopass', '~*', '&*', '+@all']);
   }
 
@@ -54,8 +54,8 @@ export class Users {
   replace(users: ReadonlyMap<ByteString, User>): readonly User[] {
     const gone = this.all.filter((user) => user !== this.default);
     for (const user of gone) this.#byName.delete(user.name);
-    for (const user of users.values()) if (user.name !== DEFAULT) this.add(user);
-    this.default.copyFrom(users.get(DEFAULT) ?? new Users(this.#settings).default);
+    for (const user of users.values()) if (user.name !== DEFAULT_USER_NAME) this.add(user);
+    this.default.copyFrom(users.get(DEFAULT_USER_NAME) ?? new Users(this.#settings).default);
     return gone;
   }
 

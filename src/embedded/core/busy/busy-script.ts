@@ -7,7 +7,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { BUSY_FUNCTION, BUSY_SCRIPT } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import type { Session } from '../client/session.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../command/outcome.ts';
@@ -18,7 +18,7 @@ const UNKILLABLE = new ErrorReply(
   'UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.',
 );
 /** The error raised in a killed script. FUNCTION KILL uses the same message. */
-const KILLED = 'Script killed by user with SCRIPT KILL...';
+const KILLED_MESSAGE = 'Script killed by user with SCRIPT KILL...';
 
 /** A request whose command hasn't finished yet. */
 export interface UnfinishedRequest {
@@ -27,24 +27,24 @@ export interface UnfinishedRequest {
 }
 
 /** The parts of the engine that BusyScriptRunner depends on. */
-export interface BusyEngine {
+export interface BusyScriptHost {
   readonly world: World;
   readonly config: Pick<Config, 'busy-reply-threshold'>;
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   readonly observer: { readonly shortCalls: { take(nowMs: number): void } };
   readonly executor: { resumePostponed(): void };
 }
 
 export class BusyScriptRunner {
-  readonly #engine: BusyEngine;
+  readonly #engine: BusyScriptHost;
   #session: Session | undefined;
   #argv: readonly ByteString[] = [];
   #command: UnfinishedCommand | undefined;
   #onFinish: (outcome: Outcome) => void = () => {};
-  #waiting: (() => void)[] = [];
+  #waitingCallbacks: (() => void)[] = [];
   #isBusy = false;
 
-  constructor(engine: BusyEngine) {
+  constructor(engine: BusyScriptHost) {
     this.#engine = engine;
   }
 
@@ -83,7 +83,7 @@ export class BusyScriptRunner {
     this.#isBusy = false;
     const { observer, world } = this.#engine;
     observer.shortCalls.take(world.monotonicMs());
-    this.#continue(command);
+    this.#scheduleNextSlice(command);
   }
 
   /** Implements SCRIPT KILL and FUNCTION KILL. @throws ErrorReply if no script is running, or it can't be killed */
@@ -92,7 +92,7 @@ export class BusyScriptRunner {
     if (script === undefined) throw NOT_BUSY;
     if (script.hasWritten()) throw UNKILLABLE;
     if (script.kind !== kind) throw this.busyReply;
-    script.stop(KILLED);
+    script.stop(KILLED_MESSAGE);
     return OK;
   }
 
@@ -103,14 +103,14 @@ export class BusyScriptRunner {
 
   /** Runs internal work between commands: immediately, or after the slow script has finished. */
   whenFree(work: () => void): void {
-    if (this.isActive) this.#waiting.push(work);
+    if (this.isActive) this.#waitingCallbacks.push(work);
     else work();
   }
 
   /** Abandons the running command and any queued work. Called when the engine closes. */
   drop(): void {
     this.#command = undefined;
-    this.#waiting = [];
+    this.#waitingCallbacks = [];
   }
 
   #runSlice(): void {
@@ -121,11 +121,11 @@ export class BusyScriptRunner {
       return;
     }
     this.#command = outcome ?? this.#command;
-    this.#continue(this.#command);
+    this.#scheduleNextSlice(this.#command);
     if (this.#command.whenReady === undefined) this.#checkBusy(this.#command.script);
   }
 
-  #continue({ whenReady }: UnfinishedCommand): void {
+  #scheduleNextSlice({ whenReady }: UnfinishedCommand): void {
     const next = (): void => this.#engine.world.defer(() => this.#runSlice());
     if (whenReady === undefined) next();
     else whenReady(next);
@@ -141,8 +141,8 @@ export class BusyScriptRunner {
   }
 
   #finish(outcome: Outcome): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#waitingCallbacks;
+    this.#waitingCallbacks = [];
     this.#session = undefined;
     this.#command = undefined;
     this.#isBusy = false;

@@ -47,17 +47,17 @@ export function formatClientLine(context: ClientLineContext, session: Session): 
   const age = Math.floor((nowMs - session.createdMs) / 1000);
   const idle = Math.max(0, Math.floor((nowMs - session.activeAtMs) / 1000));
   const capabilities = compat.tellsCapabilities ? ` capa=${session.followsRedirects ? 'r' : ''}` : '';
-  const watched = compat.tellsWatchedKeys ? ` watch=${watchedKeys(session)}` : '';
+  const watched = compat.tellsWatchedKeys ? ` watch=${countWatchedKeys(session)}` : '';
   const thread = compat.tellsThreadOfClient ? ' io-thread=0' : '';
   const sharing = compat.tellsClientTraffic ? ` omem-shared=0 omem-unshared=${peer.outputBytes}` : '';
   return bytes(
     `id=${session.id} addr=${peer.addr} laddr=${peer.laddr} fd=${peer.fd} name=${session.name}` +
       ` age=${age} idle=${idle} flags=${flagLetters(session, peer)}${capabilities} db=${session.db.index}` +
-      `${subscriptions(session)} multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeQueryBufferBytes(context, session, peer)}` +
+      `${formatSubscriptionCounts(session)} multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeQueryBufferBytes(context, session, peer)}` +
       ` argv-mem=${peer.requestBytes ?? 0} multi-mem=${transaction?.bytes ?? 0} rbs=${REPLY_BUFFER_BYTES} rbp=0 obl=0` +
       `${peer.outputBytes > 0 ? ` oll=1 omem=${peer.outputBytes}` : ' oll=0 omem=0'}${sharing} tot-mem=${estimateClientBytes(context, session, peer)} events=r cmd=${session.lastCommand}` +
       ` user=${session.userName} redir=${session.tracking?.redirectTo ?? -1} resp=${session.resp}` +
-      ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}${compat.tellsClientTraffic ? traffic(session, peer) : ''}\n`,
+      ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}${compat.tellsClientTraffic ? formatTrafficFields(session, peer) : ''}\n`,
   );
 }
 
@@ -65,18 +65,18 @@ export function formatClientLine(context: ClientLineContext, session: Session): 
  * Formats the subscription counts. Most clients have none, and returning a constant for them saves several
  * concatenations.
  */
-function subscriptions({ channels, patterns, shardChannels }: Session): string {
+function formatSubscriptionCounts({ channels, patterns, shardChannels }: Session): string {
   if (channels.size + patterns.size + shardChannels.size === 0) return ' sub=0 psub=0 ssub=0';
   return ` sub=${channels.size} psub=${patterns.size} ssub=${shardChannels.size}`;
 }
 
 /** Pipeline lengths aren't measured, and are reported as 0. */
-function traffic({ commandCount }: Session, peer: PeerInfo): string {
+function formatTrafficFields({ commandCount }: Session, peer: PeerInfo): string {
   const { received = 0, sent = 0, reads = 0 } = peer.traffic ?? {};
   return ` tot-net-in=${received} tot-net-out=${sent} tot-cmds=${commandCount} read-events=${reads} avg-pipeline-len-sum=0 avg-pipeline-len-cnt=0`;
 }
 
-function watchedKeys({ watched }: Session): number {
+function countWatchedKeys({ watched }: Session): number {
   let count = 0;
   for (const keys of watched.values()) count += keys.size;
   return count;

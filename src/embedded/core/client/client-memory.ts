@@ -27,39 +27,39 @@ export class ClientMemory {
    * Memory used by each client, in bytes. The Map's order breaks ties in eviction: within a size class (see
    * `sizeClassOf`), the client that entered the class first is evicted first.
    */
-  readonly #bytes = new Map<Session, number>();
+  readonly #bytesBySession = new Map<Session, number>();
   #totalBytes = 0;
 
   constructor(limited: ClientMemoryHost) {
     this.#host = limited;
-    for (const session of limited.clients.sessions.values()) this.#count(session);
+    for (const session of limited.clients.sessions.values()) this.#updateUsage(session);
     // Defer eviction until the client that set the limit has received its reply.
     limited.world.defer(() => this.#evict());
   }
 
   /** Call this after a client's buffers have changed. */
   update(session: Session): void {
-    this.#count(session);
+    this.#updateUsage(session);
     if (this.#totalBytes >= this.#limitBytes()) this.#evict();
   }
 
   /** Stops accounting for a client, for example after it disconnects. */
   forget(session: Session): void {
-    this.#totalBytes -= this.#bytes.get(session) ?? 0;
-    this.#bytes.delete(session);
+    this.#totalBytes -= this.#bytesBySession.get(session) ?? 0;
+    this.#bytesBySession.delete(session);
   }
 
-  #count(session: Session): void {
+  #updateUsage(session: Session): void {
     const type = clientTypeOf(session);
     if (type === 'replica' || type === 'master') {
       this.forget(session);
       return;
     }
     const bytes = estimateClientBytes(this.#host, session);
-    const before = this.#bytes.get(session) ?? 0;
+    const before = this.#bytesBySession.get(session) ?? 0;
     this.#totalBytes += bytes - before;
-    if (sizeClassOf(before) !== sizeClassOf(bytes)) this.#bytes.delete(session);
-    this.#bytes.set(session, bytes);
+    if (sizeClassOf(before) !== sizeClassOf(bytes)) this.#bytesBySession.delete(session);
+    this.#bytesBySession.set(session, bytes);
   }
 
   /** Returns the limit in bytes. A percentage is relative to `maxmemory`. */
@@ -75,8 +75,8 @@ export class ClientMemory {
     const limitBytes = this.#limitBytes();
     if (this.#totalBytes < limitBytes) return;
     // Measure every client again before evicting, because idle clients may have released their query buffers.
-    for (const session of [...this.#bytes.keys()]) this.#count(session);
-    const largestFirst = [...this.#bytes].sort((a, b) => sizeClassOf(b[1]) - sizeClassOf(a[1]));
+    for (const session of [...this.#bytesBySession.keys()]) this.#updateUsage(session);
+    const largestFirst = [...this.#bytesBySession].sort((a, b) => sizeClassOf(b[1]) - sizeClassOf(a[1]));
     const { log, stats } = this.#host;
     for (const [session] of largestFirst) {
       if (this.#totalBytes < limitBytes) return;
@@ -90,9 +90,9 @@ export class ClientMemory {
 }
 
 /** All clients that use less than 32 KiB share this size class. */
-const SMALLEST_CLASS = 14;
+const MIN_SIZE_CLASS = 14;
 
 /** Groups clients into power-of-two size classes. Eviction treats all clients in a class as equally large. */
 function sizeClassOf(bytes: number): number {
-  return Math.max(SMALLEST_CLASS, Math.floor(Math.log2(bytes)));
+  return Math.max(MIN_SIZE_CLASS, Math.floor(Math.log2(bytes)));
 }

@@ -18,8 +18,8 @@ const QUERY_BUFFER_IDLE_MS = 3000;
  * strings.
  */
 export const ARGUMENT_BYTES = 8;
-const QUEUED_BYTES = 24;
-const WATCHED_BYTES = 56;
+const QUEUED_COMMAND_BYTES = 24;
+const WATCHED_KEY_BYTES = 56;
 const PATTERN_BYTES = 24;
 const CHANNEL_BYTES = 24;
 const PREFIX_BYTES = 64;
@@ -37,7 +37,8 @@ export function estimateClientBytes(
   peerInfo = session.peer.describe(),
 ): number {
   const { transaction, watched, channels, shardChannels, patterns, tracking } = session;
-  const queued = transaction === undefined ? 0 : transaction.bytes + transaction.queue.length * QUEUED_BYTES;
+  const queued =
+    transaction === undefined ? 0 : transaction.bytes + transaction.queue.length * QUEUED_COMMAND_BYTES;
   let watchedCount = 0;
   for (const keys of watched.values()) watchedCount += keys.size;
   return (
@@ -49,7 +50,7 @@ export function estimateClientBytes(
     (peerInfo.argumentCount ?? 0) * ARGUMENT_BYTES +
     peerInfo.outputBytes +
     queued +
-    watchedCount * WATCHED_BYTES +
+    watchedCount * WATCHED_KEY_BYTES +
     patterns.size * PATTERN_BYTES +
     tableBytes(channels.size) +
     tableBytes(shardChannels.size) +

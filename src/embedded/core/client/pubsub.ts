@@ -35,19 +35,19 @@ export class PubSub {
    * changed.
    */
   subscribe(session: Session, channel: ByteString): boolean {
-    return join(this.#channels, session.channels, session, channel);
+    return addSubscriber(this.#channels, session.channels, session, channel);
   }
 
   unsubscribe(session: Session, channel: ByteString): boolean {
-    return leave(this.#channels, session.channels, session, channel);
+    return removeSubscriber(this.#channels, session.channels, session, channel);
   }
 
   subscribeShard(session: Session, channel: ByteString): boolean {
-    return join(this.#shardChannels, session.shardChannels, session, channel);
+    return addSubscriber(this.#shardChannels, session.shardChannels, session, channel);
   }
 
   unsubscribeShard(session: Session, channel: ByteString): boolean {
-    return leave(this.#shardChannels, session.shardChannels, session, channel);
+    return removeSubscriber(this.#shardChannels, session.shardChannels, session, channel);
   }
 
   subscribePattern(session: Session, pattern: ByteString): boolean {
@@ -125,7 +125,7 @@ export class PubSub {
   }
 }
 
-function join(
+function addSubscriber(
   channels: Map<ByteString, Set<Session>>,
   own: Set<ByteString>,
   session: Session,
@@ -140,7 +140,7 @@ function join(
   return true;
 }
 
-function leave(
+function removeSubscriber(
   channels: Map<ByteString, Set<Session>>,
   own: Set<ByteString>,
   session: Session,

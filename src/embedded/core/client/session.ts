@@ -14,7 +14,7 @@ import type { ClientTracking } from './client-tracking.ts';
 import type { RoutingMode } from './routing-mode.ts';
 
 /** An interactive command, such as a script under SCRIPT DEBUG, which receives the client's requests while it runs. */
-export interface Dialog {
+export interface InteractiveCommand {
   hear(args: readonly ByteString[]): void;
   /** Called when the client disconnects. */
   left(): void;
@@ -66,7 +66,7 @@ export const SILENT_PEER: Peer = {
 };
 
 /** Bit flags for the reasons why a session's requests must be checked before they run (see run/request-check.ts). */
-export const GUARD = {
+export const GUARD_FLAGS = {
   auth: 1,
   multi: 2,
   subscribed: 4,
@@ -80,7 +80,7 @@ const DEFAULT_USER = 'default' as ByteString;
 const SUPERUSER = '(superuser)' as ByteString;
 
 /** By default a client can wait for its reply, so its scripts may run in time slices. */
-const CAN_WAIT: ScriptRunOptions = { maySuspend: true };
+const SUSPENDABLE_RUN_OPTIONS: ScriptRunOptions = { maySuspend: true };
 
 export interface QueuedCommand {
   readonly command: Command;
@@ -140,13 +140,13 @@ export class Session {
   /** Whether this client's own script is running in time slices. */
   isSuspended = false;
   /** The limits for this client's scripts, and whether they may be suspended. */
-  terms: ScriptRunOptions = CAN_WAIT;
+  terms: ScriptRunOptions = SUSPENDABLE_RUN_OPTIONS;
   /** The SCRIPT DEBUG mode: scripts are debugged on a copy of the data (`copy`) or on the live data (`sync`). */
   debugging: 'copy' | 'sync' | undefined = undefined;
   /** Whether the connection closes after the current reply. Later replies in the same transaction aren't sent. */
   hasLastReply = false;
   /** The interactive command that is receiving this client's requests, if any. */
-  dialog: Dialog | undefined = undefined;
+  dialog: InteractiveCommand | undefined = undefined;
   /**
    * The CLIENT REPLY mode. `skip-next` suppresses the reply to the next request, and `skip` suppresses the reply to the
    * current one.
@@ -221,14 +221,14 @@ export class Session {
   /** Call this after changing any field that `guard` depends on. */
   refreshGuard(): void {
     this.guard =
-      (this.authenticated ? 0 : GUARD.auth) |
-      (this.transaction === undefined ? 0 : GUARD.multi) |
-      (this.noTouch ? GUARD.noTouch : 0) |
-      (this.user === undefined || this.user.isUnrestricted ? 0 : GUARD.acl) |
-      (this.routing === undefined ? 0 : GUARD.cluster) |
-      (this.resp === 2 && this.isSubscribed ? GUARD.subscribed : 0) |
+      (this.authenticated ? 0 : GUARD_FLAGS.auth) |
+      (this.transaction === undefined ? 0 : GUARD_FLAGS.multi) |
+      (this.noTouch ? GUARD_FLAGS.noTouch : 0) |
+      (this.user === undefined || this.user.isUnrestricted ? 0 : GUARD_FLAGS.acl) |
+      (this.routing === undefined ? 0 : GUARD_FLAGS.cluster) |
+      (this.resp === 2 && this.isSubscribed ? GUARD_FLAGS.subscribed : 0) |
       (this.isMonitor || this.tracking !== undefined || (this.resp === 3 && this.isSubscribed)
-        ? GUARD.told
+        ? GUARD_FLAGS.told
         : 0);
   }
 }

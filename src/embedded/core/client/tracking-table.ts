@@ -3,7 +3,7 @@
  * keys, and sends them an invalidation when a key changes. The key is then forgotten until a client reads it again.
  */
 import { type ByteString, bytes, compareBytes } from '../../../base/bytes.ts';
-import { microtask } from '../../../base/event-loop.ts';
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { Push, type Reply } from '../../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
 import { type Command, FLAGS } from '../command/command.ts';
@@ -16,13 +16,13 @@ const INVALIDATE = bytes('invalidate');
 const REDIRECT_BROKEN = bytes('tracking-redir-broken');
 const MESSAGE = bytes('message');
 /** The channel on which RESP2 clients receive invalidations that are redirected to them. */
-const CHANNEL = bytes('__redis__:invalidate');
+const INVALIDATE_CHANNEL = bytes('__redis__:invalidate');
 
 /** The clients that track a key prefix in BCAST mode, and the matching keys that changed since the last broadcast. */
-interface Broadcast {
+interface PrefixBroadcast {
   readonly sessions: Set<Session>;
   /** Maps each changed key to the client that last modified it. */
-  changed: Map<ByteString, Session | undefined>;
+  modifierByKey: Map<ByteString, Session | undefined>;
 }
 
 interface Request {
@@ -31,7 +31,7 @@ interface Request {
 }
 
 /** The parts of the engine that TrackingTable depends on. */
-export interface TrackingEngine {
+export interface TrackingHost {
   readonly config: Pick<Config, 'tracking-table-max-keys'>;
   readonly compat: Pick<Differences, 'tracksReadsOfScripts' | 'tellsOfFlushFirst'>;
   readonly clients: { readonly sessions: ReadonlyMap<number, Session> };
@@ -43,19 +43,19 @@ export interface TrackingEngine {
 }
 
 export class TrackingTable {
-  readonly #engine: TrackingEngine;
+  readonly #engine: TrackingHost;
   /**
    * The IDs of the clients that have read each key. A single ID, the usual case, is stored without a Set to save
    * memory.
    */
-  readonly #readers = new Map<ByteString, number | Set<number>>();
-  readonly #broadcasts = new Map<ByteString, Broadcast>();
+  readonly #readerIdsByKey = new Map<ByteString, number | Set<number>>();
+  readonly #broadcastsByPrefix = new Map<ByteString, PrefixBroadcast>();
   readonly #clients = new Set<Session>();
-  #willBroadcast = false;
+  #isBroadcastScheduled = false;
   /** Set once any client has enabled tracking. From then on, key changes must be reported to `keyChanged`. */
   isActive = false;
 
-  constructor(engine: TrackingEngine) {
+  constructor(engine: TrackingHost) {
     this.#engine = engine;
   }
 
@@ -71,12 +71,13 @@ export class TrackingTable {
     readonly prefixes: number;
   } {
     let items = 0;
-    for (const readers of this.#readers.values()) items += typeof readers === 'number' ? 1 : readers.size;
+    for (const readers of this.#readerIdsByKey.values())
+      items += typeof readers === 'number' ? 1 : readers.size;
     return {
       clients: this.#clients.size,
-      keys: this.#readers.size,
+      keys: this.#readerIdsByKey.size,
       items,
-      prefixes: this.#broadcasts.size,
+      prefixes: this.#broadcastsByPrefix.size,
     };
   }
 
@@ -91,18 +92,18 @@ export class TrackingTable {
     this.#clients.add(session);
     this.isActive = true;
     for (const prefix of prefixes) {
-      const broadcast = this.#broadcasts.get(prefix);
+      const broadcast = this.#broadcastsByPrefix.get(prefix);
       if (broadcast !== undefined) broadcast.sessions.add(session);
-      else this.#broadcasts.set(prefix, { sessions: new Set([session]), changed: new Map() });
+      else this.#broadcastsByPrefix.set(prefix, { sessions: new Set([session]), modifierByKey: new Map() });
     }
   }
 
-  /** Disables tracking for a client. Its entries in `#readers` are removed lazily, when those keys change. */
+  /** Disables tracking for a client. Its entries in `#readerIdsByKey` are removed lazily, when those keys change. */
   stop(session: Session): void {
     for (const prefix of session.tracking?.prefixes ?? []) {
-      const broadcast = this.#broadcasts.get(prefix);
+      const broadcast = this.#broadcastsByPrefix.get(prefix);
       broadcast?.sessions.delete(session);
-      if (broadcast?.sessions.size === 0) this.#broadcasts.delete(prefix);
+      if (broadcast?.sessions.size === 0) this.#broadcastsByPrefix.delete(prefix);
     }
     session.tracking = undefined;
     session.refreshGuard();
@@ -111,13 +112,13 @@ export class TrackingTable {
 
   /** Runs a tracking client's request, and records the keys that the request read. */
   watch<Result>(session: Session, request: Request, run: () => Result): Result {
-    const readsBefore = this.#reads;
+    const readsBefore = this.#trackedReadCount;
     const result = run();
     const { mask } = request.command;
     // As in Redis 7.0, a script that looked up any key counts as having read all of its KEYS.
     const isScript = (mask & FLAGS.skip_monitor) !== 0;
     const hasRead = isScript
-      ? this.#reads > readsBefore && !this.#engine.compat.tracksReadsOfScripts
+      ? this.#trackedReadCount > readsBefore && !this.#engine.compat.tracksReadsOfScripts
       : (mask & FLAGS.readonly) !== 0;
     if (hasRead) this.remember(session, request);
     return result;
@@ -133,18 +134,18 @@ export class TrackingTable {
 
   /** Invalidates a key that `client` modified. `client` is undefined if the key expired or was evicted. */
   keyChanged(key: ByteString, client: Session | undefined): void {
-    if (this.#broadcasts.size > 0) this.#queueForBroadcast(key, client);
+    if (this.#broadcastsByPrefix.size > 0) this.#queueForBroadcast(key, client);
     this.#invalidate(key);
   }
 
   /** Invalidates all keys, after a database was flushed. `isNested` is true inside a transaction or script. */
   allChanged(isNested = false): void {
-    this.#readers.clear();
+    this.#readerIdsByKey.clear();
     const isFirst = this.#engine.compat.tellsOfFlushFirst && !isNested;
-    for (const session of this.#clients) this.#send(session, null, isFirst);
+    for (const session of this.#clients) this.#sendInvalidation(session, null, isFirst);
   }
 
-  get #reads(): number {
+  get #trackedReadCount(): number {
     const { found, missed } = this.#engine.keyspace.hits;
     return found + missed;
   }
@@ -167,53 +168,54 @@ export class TrackingTable {
   limit(): void {
     const isOver = (): boolean => {
       const max = this.#engine.config['tracking-table-max-keys'];
-      return max !== 0 && this.#readers.size > max;
+      return max !== 0 && this.#readerIdsByKey.size > max;
     };
     if (!isOver()) return;
-    microtask(() => {
-      for (const key of this.#readers.keys()) if (isOver()) this.#invalidate(key);
+    realQueueMicrotask(() => {
+      for (const key of this.#readerIdsByKey.keys()) if (isOver()) this.#invalidate(key);
     });
   }
 
   #addReader(key: ByteString, id: number): void {
-    const readers = this.#readers.get(key);
-    if (readers === undefined) this.#readers.set(key, id);
+    const readers = this.#readerIdsByKey.get(key);
+    if (readers === undefined) this.#readerIdsByKey.set(key, id);
     else if (typeof readers !== 'number') readers.add(id);
-    else if (readers !== id) this.#readers.set(key, new Set([readers, id]));
+    else if (readers !== id) this.#readerIdsByKey.set(key, new Set([readers, id]));
   }
 
   #invalidate(key: ByteString): void {
-    const readers = this.#readers.get(key);
+    const readers = this.#readerIdsByKey.get(key);
     if (readers === undefined) return;
-    this.#readers.delete(key);
+    this.#readerIdsByKey.delete(key);
     for (const id of typeof readers === 'number' ? [readers] : readers) {
       const session = this.#engine.clients.sessions.get(id);
       const tracking = session?.tracking;
       if (session === undefined || tracking === undefined || tracking.mode === 'broadcast') continue;
-      if (!tracking.noLoop || session !== this.#engine.executor.client) this.#send(session, [key]);
+      if (!tracking.noLoop || session !== this.#engine.executor.client)
+        this.#sendInvalidation(session, [key]);
     }
   }
 
   #queueForBroadcast(key: ByteString, client: Session | undefined): void {
-    for (const [prefix, { changed }] of this.#broadcasts)
-      if (key.startsWith(prefix)) changed.set(key, client);
-    if (this.#willBroadcast) return;
-    this.#willBroadcast = true;
-    microtask(() => this.#broadcast());
+    for (const [prefix, { modifierByKey }] of this.#broadcastsByPrefix)
+      if (key.startsWith(prefix)) modifierByKey.set(key, client);
+    if (this.#isBroadcastScheduled) return;
+    this.#isBroadcastScheduled = true;
+    realQueueMicrotask(() => this.#broadcast());
   }
 
   /** Sends one invalidation per prefix for all changes since the last broadcast, such as those from one pipeline. */
   #broadcast(): void {
-    this.#willBroadcast = false;
-    for (const [, broadcast] of [...this.#broadcasts].sort(([a], [b]) => compareBytes(a, b))) {
-      const changed = [...broadcast.changed].sort(([a], [b]) => compareBytes(a, b));
-      broadcast.changed = new Map();
+    this.#isBroadcastScheduled = false;
+    for (const [, broadcast] of [...this.#broadcastsByPrefix].sort(([a], [b]) => compareBytes(a, b))) {
+      const changed = [...broadcast.modifierByKey].sort(([a], [b]) => compareBytes(a, b));
+      broadcast.modifierByKey = new Map();
       for (const session of broadcast.sessions) {
         const others = session.tracking?.noLoop
           ? changed.filter(([, client]) => client !== session)
           : changed;
         if (others.length > 0)
-          this.#send(
+          this.#sendInvalidation(
             session,
             others.map(([key]) => key),
           );
@@ -225,7 +227,7 @@ export class TrackingTable {
    * Sends an invalidation to a client or its REDIRECT target. `keys` is null to invalidate everything. With `isFirst`,
    * the message is sent before the reply to the client's current request.
    */
-  #send(session: Session, keys: readonly ByteString[] | null, isFirst = false): void {
+  #sendInvalidation(session: Session, keys: readonly ByteString[] | null, isFirst = false): void {
     const { tracking } = session;
     if (tracking === undefined) return;
     const { executor } = this.#engine;
@@ -237,7 +239,7 @@ export class TrackingTable {
       if (session.resp === 3) executor.tell(session, new Push([REDIRECT_BROKEN, tracking.redirectTo]));
       return;
     }
-    const message = messageFor(target, keys, isRedirected);
+    const message = invalidationMessage(target, keys, isRedirected);
     if (message === undefined) return;
     if (target === session && !isFirst) executor.tell(target, message);
     else target.peer.push(message);
@@ -245,7 +247,7 @@ export class TrackingTable {
 }
 
 /** RESP2 has no push type, so invalidations can only be sent as pub/sub messages to a subscribed REDIRECT target. */
-function messageFor(target: Session, keys: Reply, isRedirected: boolean): Push | undefined {
+function invalidationMessage(target: Session, keys: Reply, isRedirected: boolean): Push | undefined {
   if (target.resp === 3) return new Push([INVALIDATE, keys]);
-  return isRedirected && target.isSubscribed ? new Push([MESSAGE, CHANNEL, keys]) : undefined;
+  return isRedirected && target.isSubscribed ? new Push([MESSAGE, INVALIDATE_CHANNEL, keys]) : undefined;
 }

@@ -79,7 +79,7 @@ const MAX_SAFE_TIMEOUT_MS = 2 ** 62;
  */
 export function timeoutArg(text: ByteString, context: TimeoutContext): number {
   const seconds = parseInt64(text);
-  const ms = typeof seconds === 'number' ? seconds * 1000 : fractionalMs(text);
+  const ms = typeof seconds === 'number' ? seconds * 1000 : parseSecondsToMs(text);
   if (ms < 0) throw TIMEOUT_NEGATIVE;
   if (ms < MAX_SAFE_TIMEOUT_MS) return ms;
   const { limitsTimeouts } = context.compat;
@@ -92,7 +92,7 @@ export function timeoutArg(text: ByteString, context: TimeoutContext): number {
  * Converts seconds to milliseconds, rounding up. It uses long double precision like Redis, where -0.001 s comes to
  * slightly more than -1 ms and so rounds up to a valid timeout of 0.
  */
-function fractionalMs(text: ByteString): number {
+function parseSecondsToMs(text: ByteString): number {
   const seconds = parseLongDouble(text);
   if (seconds === undefined) throw TIMEOUT_NOT_FLOAT;
   if (typeof seconds === 'string') return seconds === 'inf' ? Infinity : -Infinity;

@@ -29,12 +29,12 @@ export const CATEGORIES: readonly string[] = [
 const NEWER_CATEGORIES = ['array', 'json'];
 
 /** All commands and subcommands, as a flat list and grouped by ACL category. */
-export interface ByCategory {
+export interface CategorizedCommands {
   readonly all: readonly Command[];
   readonly of: ReadonlyMap<string, readonly Command[]>;
 }
 
-export function byCategory(commands: Iterable<Command>): ByCategory {
+export function groupByCategory(commands: Iterable<Command>): CategorizedCommands {
   const all = [...commands].flatMap((command) => [command, ...(command.subcommands ?? [])]);
   const of = new Map<string, Command[]>(
     [...CATEGORIES, ...NEWER_CATEGORIES].map((category) => [category, []]),

@@ -5,9 +5,9 @@
  */
 import { type ByteString, toUpper } from '../../../base/bytes.ts';
 import { includesFeature, type Release } from '../../compat/release.ts';
-import { type ByCategory, byCategory } from './category.ts';
+import { type CategorizedCommands, groupByCategory } from './category.ts';
 import { assignIds, type Command, type RegistrationOptions } from './command.ts';
-import { rowAdjusterFor } from './version-difference.ts';
+import { createSpecAdjuster } from './version-difference.ts';
 
 /** Describes a family's commands without loading them. */
 export interface FamilyContents {
@@ -64,10 +64,10 @@ export class CommandTable {
    */
   readonly #byExactName = new Map<string, NamedCommand>();
   /** A direct-mapped cache of recently used names. A hit takes 2 ns, compared with 12 ns for a Map. */
-  readonly #recent: (NamedCommand | undefined)[] = new Array(CACHE_SIZE).fill(undefined);
+  readonly #recentNameCache: (NamedCommand | undefined)[] = new Array(CACHE_SIZE).fill(undefined);
 
   /** Commands that were renamed or disabled by `rename-command`, by their original name. */
-  readonly #renamed = new Map<string, Command>();
+  readonly #renamedByOriginalName = new Map<string, Command>();
 
   /** The number of commands and subcommands. Their IDs range from 0 to `idCount - 1`. */
   readonly idCount: number;
@@ -76,14 +76,15 @@ export class CommandTable {
   /** If set, the table only contains the commands of this release. */
   readonly #release: Release | undefined;
   /** The adjustments that `#release` makes to each command's metadata. */
-  readonly #change: Omit<RegistrationOptions, 'nextId'>;
+  readonly #releaseAdjustments: Omit<RegistrationOptions, 'nextId'>;
   readonly #tablesByRelease = new Map<string, CommandTable>();
-  #categories: ByCategory | undefined;
+  #categories: CategorizedCommands | undefined;
 
   constructor(families: readonly CommandFamily[], release?: Release) {
     this.#families = families;
     this.#release = release;
-    this.#change = release === undefined ? {} : { release, rowOf: rowAdjusterFor(release) };
+    this.#releaseAdjustments =
+      release === undefined ? {} : { release, adjustSpec: createSpecAdjuster(release) };
     let idCount = 0;
     this.#unloaded = families.map((family) => {
       const firstId = idCount;
@@ -113,7 +114,7 @@ export class CommandTable {
 
   /** How many commands there are, without subcommands. */
   get size(): number {
-    return this.#all().size;
+    return this.#loadAllCommands().size;
   }
 
   /** The lowercase names of all declared commands. Reading this doesn't load any family. */
@@ -123,17 +124,17 @@ export class CommandTable {
 
   /** All commands, family by family. */
   values(): IterableIterator<Command> {
-    return this.#all().values();
+    return this.#loadAllCommands().values();
   }
 
   /** All commands and subcommands, grouped by ACL category. */
-  get categories(): ByCategory {
-    return (this.#categories ??= byCategory(this.values()));
+  get categories(): CategorizedCommands {
+    return (this.#categories ??= groupByCategory(this.values()));
   }
 
   /** Looks up a command by its lowercase name, loading its family if necessary. */
   get(name: string): Command | undefined {
-    return this.#commands.get(name) ?? this.#loadFor(name);
+    return this.#commands.get(name) ?? this.#loadFamilyOf(name);
   }
 
   /** Looks up a command by its full name, such as `get` or `config|get`, ignoring case. */
@@ -150,14 +151,14 @@ export class CommandTable {
    * @throws Error with Redis's message if `from` doesn't exist or `to` is taken
    */
   rename(from: string, to: string): void {
-    const commands = this.#all();
+    const commands = this.#loadAllCommands();
     const command = commands.get(from.toLowerCase());
     if (command === undefined) throw new Error('No such command in rename-command');
     if (commands.has(to.toLowerCase())) throw new Error('Target command name already exists');
     commands.delete(from.toLowerCase());
-    this.#renamed.set(from.toLowerCase(), command);
+    this.#renamedByOriginalName.set(from.toLowerCase(), command);
     if (to !== '') commands.set(to.toLowerCase(), command);
-    this.#recent.fill(undefined);
+    this.#recentNameCache.fill(undefined);
     this.#categories = undefined;
     for (const [name, spelled] of this.#byExactName)
       if (spelled.command === command) this.#byExactName.delete(name);
@@ -165,7 +166,7 @@ export class CommandTable {
 
   /** Looks up a command from the AOF or a master, which may use its name from before `rename-command`. */
   findByOriginalName(name: string): Command | undefined {
-    return this.find(name) ?? this.#renamed.get(name.toLowerCase());
+    return this.find(name) ?? this.#renamedByOriginalName.get(name.toLowerCase());
   }
 
   /** Looks up a command by name, ignoring case. */
@@ -178,18 +179,18 @@ export class CommandTable {
    */
   findByExactName(name: string): Command | undefined {
     const index = cacheIndexOf(name);
-    const recent = this.#recent[index];
+    const recent = this.#recentNameCache[index];
     if (recent !== undefined && recent.name === name) return recent.command;
     const spelled = this.#byExactName.get(name);
-    if (spelled !== undefined) this.#recent[index] = spelled;
+    if (spelled !== undefined) this.#recentNameCache[index] = spelled;
     return spelled?.command;
   }
 
   /** Loads the family that declares this command, if it isn't loaded yet, and returns the command. */
-  #loadFor(name: string): Command | undefined {
+  #loadFamilyOf(name: string): Command | undefined {
     const found = this.#unloaded.find(({ family }) => ` ${family.names} `.includes(` ${name} `));
     if (found === undefined) return undefined;
-    this.#load(found);
+    this.#loadFamily(found);
     return this.#commands.get(name);
   }
 
@@ -197,12 +198,12 @@ export class CommandTable {
    * Loads a family of commands. If its file cannot be read, the family stays unloaded, and the next request tries
    * again.
    */
-  #load(unloaded: UnloadedFamily): void {
+  #loadFamily(unloaded: UnloadedFamily): void {
     const commands = unloaded.family.load();
     this.#unloaded = this.#unloaded.filter((each) => each !== unloaded);
     let id = unloaded.firstId;
     for (const declared of commands) {
-      const command = assignIds(declared, { nextId: () => id++, ...this.#change });
+      const command = assignIds(declared, { nextId: () => id++, ...this.#releaseAdjustments });
       if (this.#release !== undefined && !includesFeature(this.#release, command)) continue;
       this.#commands.set(command.name, command);
       for (const name of [command.name, toUpper(command.name as ByteString)])
@@ -211,9 +212,9 @@ export class CommandTable {
   }
 
   /** Loads any remaining families, and returns all commands in declaration order. */
-  #all(): Map<string, Command> {
+  #loadAllCommands(): Map<string, Command> {
     if (this.#unloaded.length === 0) return this.#commands;
-    for (const each of this.#unloaded) this.#load(each);
+    for (const each of this.#unloaded) this.#loadFamily(each);
     const inOrder = [...this.#commands].sort(([, a], [, b]) => a.id - b.id);
     return (this.#commands = new Map(inOrder));
   }

@@ -3,10 +3,10 @@
  * the docs all read this metadata. A handler returns its reply, and never writes to a connection.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { includesFeature, type Origin, type Release } from '../../compat/release.ts';
+import { type IntroducedIn, includesFeature, type Release } from '../../compat/release.ts';
 import type { KeySpec } from './key-spec.ts';
 import type { Outcome } from './outcome.ts';
-import type { RowSyntax } from './syntax.ts';
+import type { CommandSyntax } from './syntax.ts';
 
 /** A tuple of `Count` byte strings. */
 type ArgumentTuple<
@@ -79,7 +79,7 @@ export type Group =
   | 'transactions'
   | 'vector-set';
 
-export interface CommandSpec extends Origin {
+export interface CommandSpec extends IntroducedIn {
   /** The lowercase name. For a subcommand, this excludes the container's name. */
   readonly name: string;
   readonly summary: string;
@@ -120,7 +120,7 @@ export interface CommandSpec extends Origin {
 }
 
 /** A row of the command table. Rows are immutable, and shared by all engines in the process. */
-export interface Command extends CommandSpec, RowSyntax {
+export interface Command extends CommandSpec, CommandSyntax {
   /** `get`, or `config|get` for a subcommand. */
   readonly fullName: string;
   /** `flags` as a bit mask (see FLAGS). */
@@ -139,15 +139,15 @@ export interface Command extends CommandSpec, RowSyntax {
 const NO_ID = -1;
 
 /** Creates a command that isn't in a table yet. Command families call this through `command` in run/handler.ts. */
-export function declared(spec: CommandSpec, handler: Command['handler']): Command {
-  return makeRow(spec, { fullName: spec.name, id: NO_ID, handler });
+export function createUnregisteredCommand(spec: CommandSpec, handler: Command['handler']): Command {
+  return buildCommand(spec, { fullName: spec.name, id: NO_ID, handler });
 }
 
 /**
  * Collects the commands that the given modules export, individually or in arrays. Exporting a new command is therefore
  * enough to register it.
  */
-export function commandsIn(...modules: readonly object[]): readonly Command[] {
+export function collectCommands(...modules: readonly object[]): readonly Command[] {
   return modules.flatMap((each): readonly unknown[] => Object.values(each).flat()).filter(isCommand);
 }
 
@@ -161,7 +161,7 @@ export interface RegistrationOptions {
   /** If set, subcommands that this release lacks are dropped. */
   readonly release?: Release | undefined;
   /** Adjusts a command's metadata to match `release`. */
-  readonly rowOf?: (spec: CommandSpec, fullName: string) => CommandSpec;
+  readonly adjustSpec?: (spec: CommandSpec, fullName: string) => CommandSpec;
 }
 
 /**
@@ -169,23 +169,27 @@ export interface RegistrationOptions {
  * `config|get`.
  */
 export function assignIds(declared: Command, options: RegistrationOptions, prefix = ''): Command {
-  const { nextId, release, rowOf } = options;
+  const { nextId, release, adjustSpec } = options;
   const fullName = `${prefix}${declared.name}`;
   const all = declared.subcommands?.map((sub) => assignIds(sub, options, `${declared.name}|`));
   const subcommands = release === undefined ? all : all?.filter((sub) => includesFeature(release, sub));
   const row = { ...declared, subcommands };
-  return makeRow(rowOf?.(row, fullName) ?? row, { fullName, id: nextId(), handler: declared.handler });
+  return buildCommand(adjustSpec?.(row, fullName) ?? row, {
+    fullName,
+    id: nextId(),
+    handler: declared.handler,
+  });
 }
 
 /**
  * Builds a Command with every property present and in a fixed order, so that all commands share one V8 hidden class.
  * With a separate class for each combination of optional properties, a GET from a script takes 15 ns longer.
  */
-function makeRow(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'handler'>): Command {
+function buildCommand(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'handler'>): Command {
   return {
     name: spec.name,
     fullName: own.fullName,
-    mask: maskOf(spec.flags),
+    mask: parseFlagMask(spec.flags),
     arity: spec.arity,
     id: own.id,
     handler: own.handler,
@@ -210,7 +214,7 @@ function makeRow(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'hand
   };
 }
 
-function maskOf(flags: string): number {
+function parseFlagMask(flags: string): number {
   let mask = 0;
   for (const flag of flags.split(' ')) {
     if (flag === '') continue;

@@ -58,20 +58,20 @@ export class EffectStream {
 
   record(db: number, argv: readonly ByteString[]): void {
     if (this.#listeners.length === 0 || this.reach === 'none') return;
-    this.#add({ db, argv, only: this.reach === 'all' ? undefined : this.reach });
+    this.#queueEffect({ db, argv, only: this.reach === 'all' ? undefined : this.reach });
   }
 
   /** Records an effect that the append-only file does not need, such as a published message. */
   recordForReplicas(db: number, argv: readonly ByteString[]): void {
     if (this.#listeners.length === 0 || this.reach === 'none' || this.reach === 'aof') return;
-    this.#add({ db, argv, only: 'replicas' });
+    this.#queueEffect({ db, argv, only: 'replicas' });
   }
 
   /**
    * Queues an effect. The first one uses an array literal, because most commands have only one effect and `push` would
    * make V8 allocate space for 17.
    */
-  #add(effect: Effect): void {
+  #queueEffect(effect: Effect): void {
     if (this.#pending.length === 0) this.#pending = [effect];
     else this.#pending.push(effect);
   }

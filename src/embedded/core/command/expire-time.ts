@@ -25,7 +25,7 @@ export const TIME_SYNTAX =
   'EX seconds!positive|PX milliseconds!positive|EXAT unix-time-seconds!positive|PXAT unix-time-milliseconds!positive';
 
 /** The current time, for EX and PX, and the command name to use in error messages. */
-export interface TimeOrigin {
+export interface ExpireTimeContext {
   readonly nowMs: number;
   readonly commandName: string;
 }
@@ -35,18 +35,18 @@ export interface TimeOrigin {
  * @throws ErrorReply "value is not an integer or out of range", or "invalid expire time in '…' command" if the result
  * overflows 64 bits
  */
-export function expireTimeArg(text: ByteString, form: TimeForm, origin: TimeOrigin): number {
+export function expireTimeArg(text: ByteString, form: TimeForm, origin: ExpireTimeContext): number {
   return toUnixTimeMs(int64Arg(text), form, origin);
 }
 
 /** Like `expireTimeArg`, but also rejects zero and negative values, as SET and GETEX do. */
-export function positiveExpireTimeArg(text: ByteString, form: TimeForm, origin: TimeOrigin): number {
+export function positiveExpireTimeArg(text: ByteString, form: TimeForm, origin: ExpireTimeContext): number {
   const time = int64Arg(text);
   if (time <= 0) throw invalidExpireTime(origin.commandName);
   return toUnixTimeMs(time, form, origin);
 }
 
-function toUnixTimeMs(time: number | bigint, form: TimeForm, origin: TimeOrigin): number {
+function toUnixTimeMs(time: number | bigint, form: TimeForm, origin: ExpireTimeContext): number {
   const baseMs = form.isRelative ? origin.nowMs : 0;
   if (typeof time === 'number') {
     const atMs = time * form.unitMs + baseMs;

@@ -1,7 +1,7 @@
 /** Exact 64-bit integer addition. Safe integers are represented as numbers, and larger ones as bigints. */
 
-const MAX = 2n ** 63n - 1n;
-const MIN = -(2n ** 63n);
+const INT64_MAX = 2n ** 63n - 1n;
+const INT64_MIN = -(2n ** 63n);
 
 /** The sum of two 64-bit integers, or undefined when it does not fit in 64 bits. */
 export function addInt64(a: number | bigint, b: number | bigint): number | bigint | undefined {
@@ -10,7 +10,7 @@ export function addInt64(a: number | bigint, b: number | bigint): number | bigin
     if (Number.isSafeInteger(sum)) return sum;
   }
   const exact = BigInt(a) + BigInt(b);
-  if (exact > MAX || exact < MIN) return undefined;
+  if (exact > INT64_MAX || exact < INT64_MIN) return undefined;
   const near = Number(exact);
   return Number.isSafeInteger(near) ? near : exact;
 }

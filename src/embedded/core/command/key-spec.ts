@@ -4,12 +4,12 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 
-type Begin =
+type BeginSearch =
   | { readonly kind: 'index'; readonly index: number }
   | { readonly kind: 'keyword'; readonly keyword: string; readonly startFrom: number }
   | { readonly kind: 'unknown' };
 
-type Find =
+type FindKeys =
   | { readonly kind: 'range'; readonly lastKey: number; readonly step: number; readonly limit: number }
   | {
       readonly kind: 'keynum';
@@ -24,8 +24,8 @@ export interface KeySpec {
   readonly flags: string;
   /** Computes the flags when they depend on the request (VARIABLE_FLAGS), as for SET with or without GET. */
   readonly flagsOf?: (argv: readonly ByteString[], compat?: { readonly readsComparedKey: boolean }) => string;
-  readonly begin: Begin;
-  readonly find: Find;
+  readonly begin: BeginSearch;
+  readonly find: FindKeys;
   readonly notes?: string;
   /** Finds the positions of the keys, if `begin` and `find` cannot describe them. */
   readonly positionsOf?: (argv: readonly ByteString[]) => readonly number[];
@@ -83,14 +83,14 @@ export function keyPositions(
   for (const spec of specs) {
     if (spec.isIn?.(argv) === false) continue;
     if (spec.positionsOf !== undefined) positions.push(...spec.positionsOf(argv));
-    const first = beginOf(spec.begin, argv);
+    const first = findFirstKeyIndex(spec.begin, argv);
     if (first === undefined) continue;
-    if (!collect(spec.find, first, argv, positions)) return undefined;
+    if (!collectKeyPositions(spec.find, first, argv, positions)) return undefined;
   }
   return positions;
 }
 
-function beginOf(begin: Begin, argv: readonly ByteString[]): number | undefined {
+function findFirstKeyIndex(begin: BeginSearch, argv: readonly ByteString[]): number | undefined {
   if (begin.kind === 'index') return begin.index < argv.length ? begin.index : undefined;
   if (begin.kind === 'unknown') return undefined;
   const forward = begin.startFrom > 0;
@@ -101,10 +101,15 @@ function beginOf(begin: Begin, argv: readonly ByteString[]): number | undefined 
   return undefined;
 }
 
-function collect(find: Find, first: number, argv: readonly ByteString[], positions: number[]): boolean {
+function collectKeyPositions(
+  find: FindKeys,
+  first: number,
+  argv: readonly ByteString[],
+  positions: number[],
+): boolean {
   if (find.kind === 'unknown') return true;
   if (find.kind === 'range') {
-    const last = lastOf(find, first, argv.length);
+    const last = findLastKeyIndex(find, first, argv.length);
     for (let i = first; i <= last; i += find.step) positions.push(i);
     return last < argv.length;
   }
@@ -116,7 +121,7 @@ function collect(find: Find, first: number, argv: readonly ByteString[], positio
   return last < argv.length;
 }
 
-function lastOf(range: { lastKey: number; limit: number }, first: number, argc: number): number {
+function findLastKeyIndex(range: { lastKey: number; limit: number }, first: number, argc: number): number {
   if (range.lastKey >= 0) return first + range.lastKey;
   if (range.limit <= 1) return argc + range.lastKey;
   return first + Math.floor((argc - first) / range.limit) + range.lastKey;

@@ -10,47 +10,52 @@
  * - `other` is a reply whose shape isn't specified. Every reply that can be nil must have a `?`, if only as `other?`,
  *   because the linter relies on it.
  */
-export type ReplyForm =
+export type ReplyShape =
   | { readonly kind: 'integer' | 'double' | 'string' | 'decimal' | 'map' | 'other' }
-  | { readonly kind: 'status'; readonly words: readonly string[] }
-  | { readonly kind: 'tuple' | 'choice'; readonly forms: readonly ReplyForm[] }
-  | { readonly kind: 'optional'; readonly form: ReplyForm }
-  | { readonly kind: 'list'; readonly element: ReplyForm; readonly length: ListLength };
+  | { readonly kind: 'status'; readonly statuses: readonly string[] }
+  | { readonly kind: 'tuple' | 'choice'; readonly shapes: readonly ReplyShape[] }
+  | { readonly kind: 'optional'; readonly shape: ReplyShape }
+  | { readonly kind: 'list'; readonly element: ReplyShape; readonly length: ListLength };
 
 /** Whether an array's length is set by the request (`given`), grows with the data (`unbounded`), or neither (`any`). */
 export type ListLength = 'given' | 'unbounded' | 'any';
 
 /** One of the possible reply shapes of a command. */
 export interface ReplyCase {
-  readonly form: ReplyForm;
+  readonly shape: ReplyShape;
   /** The options that select this reply. Empty for the default reply, which is listed first. */
   readonly options: readonly string[];
 }
 
-const SIMPLE = ['integer', 'double', 'string', 'decimal', 'map', 'other'] as const;
-const LENGTHS: Readonly<Record<string, ListLength>> = { '[]': 'any', '[n]': 'given', '[*]': 'unbounded' };
+const SIMPLE_KINDS = ['integer', 'double', 'string', 'decimal', 'map', 'other'] as const;
+const LIST_LENGTH_BY_SUFFIX: Readonly<Record<string, ListLength>> = {
+  '[]': 'any',
+  '[n]': 'given',
+  '[*]': 'unbounded',
+};
 
-export function readReply(text: string): readonly ReplyCase[] {
+export function parseReplyNotation(text: string): readonly ReplyCase[] {
   return text.split(' | ').map((each) => {
     const [form = '', options] = each.split(' with ');
-    return { form: readForm(form), options: options?.split(' ') ?? [] };
+    return { shape: parseReplyShape(form), options: options?.split(' ') ?? [] };
   });
 }
 
-function readForm(text: string): ReplyForm {
-  const kind = SIMPLE.find((known) => known === text);
+function parseReplyShape(text: string): ReplyShape {
+  const kind = SIMPLE_KINDS.find((known) => known === text);
   if (kind !== undefined) return { kind };
-  if (text.endsWith('?')) return { kind: 'optional', form: readForm(text.slice(0, -1)) };
+  if (text.endsWith('?')) return { kind: 'optional', shape: parseReplyShape(text.slice(0, -1)) };
   const list = /^(.+)(\[[n*]?\])$/.exec(text);
   if (list !== null)
     return {
       kind: 'list',
-      element: readForm(list[1] as string),
-      length: LENGTHS[list[2] as string] as ListLength,
+      element: parseReplyShape(list[1] as string),
+      length: LIST_LENGTH_BY_SUFFIX[list[2] as string] as ListLength,
     };
-  if (text.startsWith('[')) return { kind: 'tuple', forms: text.slice(1, -1).split(' ').map(readForm) };
+  if (text.startsWith('['))
+    return { kind: 'tuple', shapes: text.slice(1, -1).split(' ').map(parseReplyShape) };
   const status = text === 'OK' ? text : /^status\((.+)\)$/.exec(text)?.[1];
-  if (status !== undefined) return { kind: 'status', words: status.split('|') };
-  if (text.includes('|')) return { kind: 'choice', forms: text.split('|').map(readForm) };
+  if (status !== undefined) return { kind: 'status', statuses: status.split('|') };
+  if (text.includes('|')) return { kind: 'choice', shapes: text.split('|').map(parseReplyShape) };
   throw new Error(`unknown reply type: ${text}`);
 }

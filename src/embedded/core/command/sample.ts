@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { int64Arg } from './argument.ts';
 
@@ -43,7 +43,7 @@ export function randomIndex(size: number, random: () => number): number {
  */
 export function randomIndexesWithRepeats(size: number, count: number, random: () => number): number[] {
   if (count > MAX_PICKS) throw TOO_MANY_PICKS;
-  workMeter.need(count * (BYTES.pushed + BYTES.slot));
+  allocationMeter.reserveOrThrow(count * (ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.slot));
   const indexes: number[] = [];
   for (let i = 0; i < count; i++) indexes.push(randomIndex(size, random));
   return indexes;
@@ -54,7 +54,7 @@ export function randomIndexesWithRepeats(size: number, count: number, random: ()
  * swaps in a Map, so the cost depends on `count` rather than `size`.
  */
 export function distinctRandomIndexes(size: number, count: number, random: () => number): number[] {
-  workMeter.need(Math.min(count, size) * (BYTES.pushed + BYTES.object));
+  allocationMeter.reserveOrThrow(Math.min(count, size) * (ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.object));
   const moved = new Map<number, number>();
   const indexes: number[] = [];
   for (let i = 0; i < Math.min(count, size); i++) {

@@ -7,7 +7,7 @@ import { INVALID_CURSOR, SYNTAX } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { compileGlob, type GlobMatcher } from '../../../base/structs/glob.ts';
-import type { Additions } from '../../compat/addition.ts';
+import type { AddedOptions } from '../../compat/addition.ts';
 import type { Differences } from '../../compat/difference.ts';
 import { integerArg, isKeyword } from './argument.ts';
 
@@ -19,7 +19,7 @@ export interface ScanOptions {
   /** COUNT: roughly how many elements to examine. At least 1. */
   readonly count: number;
   /** Tests an element against the MATCH pattern. Undefined if all elements match. */
-  readonly accepts: GlobMatcher | undefined;
+  readonly matchesPattern: GlobMatcher | undefined;
   /** The raw argument of TYPE. */
   readonly type: ByteString | undefined;
   /** NOVALUES or NOSCORES: return only the fields or members. */
@@ -59,9 +59,13 @@ function readCursor(text: string): number {
  * Parses the options after the cursor. TYPE is only valid for SCAN.
  * @throws ErrorReply syntax error, or "value is not an integer or out of range" for COUNT
  */
-export function scanOptions(has: Additions, argv: readonly ByteString[], scanned: ScanTarget): ScanOptions {
+export function parseScanOptions(
+  has: AddedOptions,
+  argv: readonly ByteString[],
+  scanned: ScanTarget,
+): ScanOptions {
   let count = DEFAULT_COUNT;
-  let accepts: GlobMatcher | undefined;
+  let matchesPattern: GlobMatcher | undefined;
   let type: ByteString | undefined;
   let omitsValues = false;
   for (let i = scanned === 'keys' ? 2 : 3; i < argv.length; i += 2) {
@@ -76,18 +80,18 @@ export function scanOptions(has: Additions, argv: readonly ByteString[], scanned
     if (isKeyword(arg, 'COUNT')) {
       count = integerArg(value);
       if (count < 1) throw SYNTAX;
-    } else if (isKeyword(arg, 'MATCH')) accepts = value === '*' ? undefined : compileGlob(value);
+    } else if (isKeyword(arg, 'MATCH')) matchesPattern = value === '*' ? undefined : compileGlob(value);
     else if (scanned === 'keys' && isKeyword(arg, 'TYPE')) type = value;
     else throw SYNTAX;
   }
-  return { count, accepts, type, omitsValues };
+  return { count, matchesPattern, type, omitsValues };
 }
 
 /**
  * Whether an argument is NOVALUES or NOSCORES.
  * @throws ErrorReply if that option belongs to a different scan command
  */
-function isNoValuesOption(has: Additions, arg: ByteString | undefined, scanned: ScanTarget): boolean {
+function isNoValuesOption(has: AddedOptions, arg: ByteString | undefined, scanned: ScanTarget): boolean {
   if (arg?.length !== 'NOVALUES'.length) return false;
   if (has.scansWithoutValues && isKeyword(arg, 'NOVALUES')) {
     if (scanned !== 'hash') throw HASH_ONLY;

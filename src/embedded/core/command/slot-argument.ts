@@ -13,12 +13,12 @@ export function slotArg(text: ByteString): number {
 }
 
 /** Parses a list of slots. @throws ErrorReply if an argument isn't a valid slot number */
-export function slotList(args: readonly ByteString[]): readonly number[] {
+export function parseSlotList(args: readonly ByteString[]): readonly number[] {
   return args.map(slotArg);
 }
 
 /** Expands (start, end) pairs to a list of slots. @throws ErrorReply if a start is greater than its end */
-export function slotRanges(args: readonly ByteString[]): readonly number[] {
+export function parseSlotRanges(args: readonly ByteString[]): readonly number[] {
   const slots: number[] = [];
   for (let i = 0; i < args.length; i += 2) {
     const first = slotArg(args[i] as ByteString);

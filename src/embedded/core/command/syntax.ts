@@ -10,7 +10,7 @@
  *   key's key specification, if it isn't the first. `addr~ip:port` is displayed as `ip:port`.
  * - `increment!double` states what Redis actually accepts, where its documentation is wrong or silent (see Taken).
  */
-import type { Origin } from '../../compat/release.ts';
+import type { IntroducedIn } from '../../compat/release.ts';
 
 /**
  * What Redis actually accepts for an argument. `positive` is an integer above 0, and `nothing` means that the argument
@@ -20,7 +20,7 @@ import type { Origin } from '../../compat/release.ts';
 export type AcceptedValue = 'double' | 'string' | 'positive' | 'nothing' | 'one' | 'id';
 
 /** An argument. If it has `parts`, it is a choice or a block of arguments. */
-export interface Argument extends Origin {
+export interface Argument extends IntroducedIn {
   readonly name: string;
   readonly type: string;
   /** The display text, if it differs from the name. */
@@ -34,7 +34,7 @@ export interface Argument extends Origin {
 }
 
 /** The part of a command's metadata that describes its arguments. */
-export interface RowSyntax {
+export interface CommandSyntax {
   readonly syntax: string;
   /**
    * The parsed form of `syntax`. `readSyntax` caches it here, because the linter needs it for every call to the
@@ -44,13 +44,13 @@ export interface RowSyntax {
 }
 
 /** Parses a command's syntax string into argument descriptions. */
-export function readSyntax(row: RowSyntax): readonly Argument[] {
-  row.parsedSyntax ??= new SyntaxParser(row.syntax).sequence();
+export function readSyntax(row: CommandSyntax): readonly Argument[] {
+  row.parsedSyntax ??= new SyntaxParser(row.syntax).parseSequence();
   return row.parsedSyntax;
 }
 
 /** Argument names that imply a type other than string, grouped by type. */
-const NAMES: Readonly<Record<string, string>> = {
+const ARG_NAMES_BY_TYPE: Readonly<Record<string, string>> = {
   key: 'key key1 key2 destination destkey dst source sourcekey src newkey',
   integer:
     'bit bits client-id cluster_bus_port config-epoch count cursor db decrement destination-db end end-slot entries_added entries_read frequency increment index index1 index2 len limit milliseconds ms num-matches numkeys numreplicas offset port protover rank seconds slot start start-slot stop ttl version weight',
@@ -59,35 +59,37 @@ const NAMES: Readonly<Record<string, string>> = {
   'unix-time': 'unix-time-milliseconds unix-time-seconds',
 };
 
-const TYPES = new Map(
-  Object.entries(NAMES).flatMap(([type, names]) => names.split(' ').map((name) => [name, type] as const)),
+const TYPE_BY_ARG_NAME = new Map(
+  Object.entries(ARG_NAMES_BY_TYPE).flatMap(([type, names]) =>
+    names.split(' ').map((name) => [name, type] as const),
+  ),
 );
 
 /**
  * Matches a value argument in the syntax notation: its name, followed by the optional suffixes `~display`, `<type>`,
  * `@keySpec` and `!taken` (what Redis actually accepts, see `AcceptedValue`).
  */
-const VALUE = /^([^<@=~!]+)(?:~([^<@=!]+))?(?:<(\w+)>)?(?:@(\d))?(?:!(\w+))?$/;
+const VALUE_ARG_PATTERN = /^([^<@=~!]+)(?:~([^<@=!]+))?(?:<(\w+)>)?(?:@(\d))?(?:!(\w+))?$/;
 /** Matches a token with an explicit name, such as `change=CH`. */
-const NAMED_TOKEN = /^([a-z][\w-]*)=(.+)$/;
-const TOKEN = /^([A-Z][A-Z0-9-]*|"")$/;
+const NAMED_TOKEN_PATTERN = /^([a-z][\w-]*)=(.+)$/;
+const TOKEN_PATTERN = /^([A-Z][A-Z0-9-]*|"")$/;
 
 class SyntaxParser {
-  readonly #words: readonly string[];
-  #at = 0;
+  readonly #lexemes: readonly string[];
+  #position = 0;
 
   constructor(syntax: string) {
-    this.#words = syntax.match(/[[\]()|]|[^\s[\]()|]+/g) ?? [];
+    this.#lexemes = syntax.match(/[[\]()|]|[^\s[\]()|]+/g) ?? [];
   }
 
   /** Reads arguments up to a closing bracket, a `|` or the end. */
-  sequence(): readonly Argument[] {
+  parseSequence(): readonly Argument[] {
     const found: Argument[] = [];
     for (let word = this.#next(); word !== undefined; word = this.#next()) {
       const last = found.at(-1);
       if (last !== undefined && isAnnotation(word)) found[found.length - 1] = withAnnotation(last, word);
-      else if (word === '[') found.push(this.#optional());
-      else found.push(this.#argument(word));
+      else if (word === '[') found.push(this.#parseOptional());
+      else found.push(this.#parseArgument(word));
     }
     return found;
   }
@@ -96,22 +98,22 @@ class SyntaxParser {
    * Consumes the next word of the current sequence. At the end of the sequence, returns undefined and consumes nothing.
    */
   #next(): string | undefined {
-    const word = this.#words[this.#at];
+    const word = this.#lexemes[this.#position];
     if (word === undefined || word === ']' || word === ')' || word === '|') return undefined;
-    this.#at++;
+    this.#position++;
     return word;
   }
 
   /** Reads sequences separated by `|`, and the closing bracket. */
-  #choices(): readonly (readonly Argument[])[] {
-    const choices = [this.sequence()];
-    while (this.#words[this.#at++] === '|') choices.push(this.sequence());
+  #parseChoices(): readonly (readonly Argument[])[] {
+    const choices = [this.parseSequence()];
+    while (this.#lexemes[this.#position++] === '|') choices.push(this.parseSequence());
     return choices;
   }
 
   /** Reads the contents of `[…]`. An unnamed group is named after its first argument. */
-  #optional(): Argument {
-    const choices = this.#choices();
+  #parseOptional(): Argument {
+    const choices = this.#parseChoices();
     const parts = choices.flat();
     const [first] = parts;
     if (first === undefined) throw new Error('an optional part is empty');
@@ -120,26 +122,26 @@ class SyntaxParser {
     return { ...whole, flags: ['optional', ...(whole.flags ?? [])] };
   }
 
-  #argument(word: string): Argument {
-    const named = NAMED_TOKEN.exec(word);
+  #parseArgument(word: string): Argument {
+    const named = NAMED_TOKEN_PATTERN.exec(word);
     if (named !== null) return { name: named[1] ?? '', type: 'pure-token', token: unquoted(named[2] ?? '') };
-    if (!TOKEN.test(word)) return this.#value(word);
-    const next = this.#words[this.#at];
-    if (next === undefined || isAnnotation(next) || !VALUE.test(next) || !/^[a-z]/.test(next))
+    if (!TOKEN_PATTERN.test(word)) return this.#parseValue(word);
+    const next = this.#lexemes[this.#position];
+    if (next === undefined || isAnnotation(next) || !VALUE_ARG_PATTERN.test(next) || !/^[a-z]/.test(next))
       return { name: word.toLowerCase(), type: 'pure-token', token: word };
-    this.#at++;
-    return { ...this.#value(next), token: unquoted(word) };
+    this.#position++;
+    return { ...this.#parseValue(next), token: unquoted(word) };
   }
 
-  #value(word: string): Argument {
-    const [, name = word, display, given, keySpec, taken] = VALUE.exec(word) ?? [];
+  #parseValue(word: string): Argument {
+    const [, name = word, display, given, keySpec, taken] = VALUE_ARG_PATTERN.exec(word) ?? [];
     const own = { name, taken: taken as AcceptedValue | undefined };
-    if (this.#words[this.#at] === '(') {
-      this.#at++;
-      const choices = this.#choices();
+    if (this.#lexemes[this.#position] === '(') {
+      this.#position++;
+      const choices = this.#parseChoices();
       return { ...own, type: given ?? (choices.length > 1 ? 'oneof' : 'block'), parts: choices.flat() };
     }
-    const type = given ?? TYPES.get(name) ?? 'string';
+    const type = given ?? TYPE_BY_ARG_NAME.get(name) ?? 'string';
     const spec = keySpec ?? (type === 'key' ? '0' : undefined);
     return { ...own, display, type, keySpec: spec === undefined ? undefined : Number(spec) };
   }

@@ -2,21 +2,21 @@
  * Differences in command metadata between server versions, so that COMMAND, ACL and request validation match the server
  * being imitated. New commands and options aren't listed here, since the command table already records their versions.
  */
-import { isSince, NEVER, type Release, type Since } from '../../compat/release.ts';
+import { isReleaseInRange, NEVER, type Release, type SinceVersions } from '../../compat/release.ts';
 import type { CommandSpec } from './command.ts';
 import { type KeySpec, keyAt, keyRange } from './key-spec.ts';
 
-const REDIS_7_2: Since = ['7.2', '7.2'];
-const REDIS_8_8: Since = ['8.8', NEVER];
-const VALKEY_8: Since = [NEVER, '8.0'];
-const VALKEY_9: Since = [NEVER, '9.0'];
+const REDIS_7_2: SinceVersions = ['7.2', '7.2'];
+const REDIS_8_8: SinceVersions = ['8.8', NEVER];
+const VALKEY_8: SinceVersions = [NEVER, '8.0'];
+const VALKEY_9: SinceVersions = [NEVER, '9.0'];
 
-const ON_ALL_NODES = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
+const ALL_NODES_TIPS = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
 
-interface RowChange {
-  readonly since?: Since;
+interface SpecChange {
+  readonly since?: SinceVersions;
   /** The first versions to which this change no longer applies. */
-  readonly until?: Since;
+  readonly until?: SinceVersions;
   /** The full names of the affected commands, separated by spaces. */
   readonly commands: string;
   /** Flags to add and remove, such as `+blocking -noscript`. */
@@ -26,13 +26,13 @@ interface RowChange {
   readonly complexity?: string;
   readonly tips?: readonly string[];
   /** Overrides the `since` version that the command reports. */
-  readonly origin?: string;
+  readonly reportedSince?: string;
   readonly keys?: (before: readonly KeySpec[]) => readonly KeySpec[];
   readonly secretsIn?: CommandSpec['secretsIn'];
 }
 
 /** Marks key specs as INCOMPLETE, meaning that they may miss keys. Redis then uses the command's own key parser. */
-function incomplete(notes: string): NonNullable<RowChange['keys']> {
+function markKeySpecsIncomplete(notes: string): NonNullable<SpecChange['keys']> {
   return (before) =>
     before.map((spec) => ({
       ...spec,
@@ -42,7 +42,7 @@ function incomplete(notes: string): NonNullable<RowChange['keys']> {
     }));
 }
 
-const CHANGES: readonly RowChange[] = [
+const SPEC_CHANGES: readonly SpecChange[] = [
   // Before Redis 7.2 added WITHSCORE, these commands had a fixed arity.
   { until: REDIS_7_2, commands: 'zrank zrevrank', arity: 3 },
   {
@@ -56,9 +56,9 @@ const CHANGES: readonly RowChange[] = [
   {
     since: REDIS_7_2,
     commands: 'acl|setuser acl|save acl|deluser client|setname config|resetstat config|rewrite',
-    tips: ON_ALL_NODES,
+    tips: ALL_NODES_TIPS,
   },
-  { since: REDIS_7_2, commands: 'client|pause', origin: '3.0.0' },
+  { since: REDIS_7_2, commands: 'client|pause', reportedSince: '3.0.0' },
   { since: REDIS_7_2, commands: 'msetnx', tips: [] },
   { since: REDIS_7_2, commands: 'xread', complexity: '' },
   {
@@ -81,7 +81,7 @@ const CHANGES: readonly RowChange[] = [
     commands: 'sinterstore',
     keys: () => [keyAt(1, 'OW UPDATE'), keyRange(2, -1, 1, 'RO ACCESS')],
   },
-  { since: REDIS_7_2, commands: 'client|setinfo', tips: ON_ALL_NODES },
+  { since: REDIS_7_2, commands: 'client|setinfo', tips: ALL_NODES_TIPS },
   {
     since: ['8.0', '8.0'],
     commands: 'acl|getuser acl|deluser',
@@ -109,7 +109,7 @@ const CHANGES: readonly RowChange[] = [
   { since: REDIS_8_8, commands: 'vemb vlinks', arity: -3 },
   { since: REDIS_8_8, commands: 'vrange vsim', arity: -4 },
   { since: REDIS_8_8, commands: 'vadd', arity: -5 },
-  { since: REDIS_8_8, commands: 'vismember', origin: '8.2.0' },
+  { since: REDIS_8_8, commands: 'vismember', reportedSince: '8.2.0' },
   { since: REDIS_8_8, commands: 'subscribe psubscribe ssubscribe', flags: '+denyoom' },
   {
     since: REDIS_8_8,
@@ -160,14 +160,14 @@ const CHANGES: readonly RowChange[] = [
   {
     since: ['8.0..<8.2', NEVER],
     commands: 'xread',
-    keys: incomplete(
+    keys: markKeySpecsIncomplete(
       'Incomplete because a stream key named STREAMS (or options before it) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
   {
     since: ['8.0..<8.2', NEVER],
     commands: 'xreadgroup',
-    keys: incomplete(
+    keys: markKeySpecsIncomplete(
       'Incomplete because a consumer/group named STREAMS (or options before GROUP) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
@@ -184,22 +184,24 @@ const CHANGES: readonly RowChange[] = [
 ];
 
 /** Returns a function that adjusts a command's metadata to match the given release. */
-export function rowAdjusterFor(release: Release): (spec: CommandSpec, fullName: string) => CommandSpec {
-  const changes = CHANGES.filter(({ since, until }) =>
-    since === undefined ? until !== undefined && !isSince(release, until) : isSince(release, since),
+export function createSpecAdjuster(release: Release): (spec: CommandSpec, fullName: string) => CommandSpec {
+  const changes = SPEC_CHANGES.filter(({ since, until }) =>
+    since === undefined
+      ? until !== undefined && !isReleaseInRange(release, until)
+      : isReleaseInRange(release, since),
   );
   return (spec, fullName) =>
-    changes.filter(({ commands }) => commands.split(' ').includes(fullName)).reduce(changed, spec);
+    changes.filter(({ commands }) => commands.split(' ').includes(fullName)).reduce(applySpecChange, spec);
 }
 
-function changed(row: CommandSpec, change: RowChange): CommandSpec {
+function applySpecChange(row: CommandSpec, change: SpecChange): CommandSpec {
   return {
     ...row,
     flags: applyFlagChanges(row.flags, change.flags),
     acl: applyFlagChanges(row.acl, change.acl),
     arity: change.arity ?? row.arity,
     complexity: change.complexity ?? row.complexity,
-    since: change.origin ?? row.since,
+    since: change.reportedSince ?? row.since,
     tips: change.tips ?? row.tips,
     secretsIn: change.secretsIn ?? row.secretsIn,
     keys: change.keys === undefined ? row.keys : change.keys(row.keys ?? []),

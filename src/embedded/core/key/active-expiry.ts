@@ -6,7 +6,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Timer, World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
-import { TimedKeys } from '../../keyspace/value/timed-keys.ts';
+import { KeyExpiryIndex } from '../../keyspace/value/timed-keys.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { Keyspace } from './keyspace.ts';
 
@@ -30,7 +30,7 @@ export class ActiveExpiry {
   /** Controlled by DEBUG SET-ACTIVE-EXPIRE. */
   isEnabled = true;
   readonly #engine: ActiveExpiryHost;
-  readonly #replicaKeys = new Map<Database, TimedKeys>();
+  readonly #replicaKeys = new Map<Database, KeyExpiryIndex>();
   /** The timer that ends the pause between batches. */
   #pauseTimer: Timer | undefined;
 
@@ -43,7 +43,7 @@ export class ActiveExpiry {
    * must expire it.
    */
   trackReplicaKey(db: Database, key: ByteString, atMs: number): void {
-    const keys = this.#replicaKeys.get(db) ?? new TimedKeys();
+    const keys = this.#replicaKeys.get(db) ?? new KeyExpiryIndex();
     this.#replicaKeys.set(db, keys);
     keys.set(key, atMs);
   }
@@ -85,14 +85,14 @@ export class ActiveExpiry {
   }
 
   #nextReplicaExpiryMs(): number | undefined {
-    const next = Math.min(...[...this.#replicaKeys.values()].map(({ firstMs }) => firstMs));
+    const next = Math.min(...[...this.#replicaKeys.values()].map(({ earliestAtMs }) => earliestAtMs));
     return next === Number.POSITIVE_INFINITY || !this.isEnabled ? undefined : next;
   }
 
   #expireReplicaKeys(): void {
     for (const [db, keys] of this.#replicaKeys)
-      for (let count = 0; count < BATCH_SIZE && keys.firstMs < this.#engine.keyspace.nowMs(); count++) {
-        const key = keys.firstKey as ByteString;
+      for (let count = 0; count < BATCH_SIZE && keys.earliestAtMs < this.#engine.keyspace.nowMs(); count++) {
+        const key = keys.earliestKey as ByteString;
         keys.delete(key);
         // Check that the key has really expired, because its TTL may have been changed or removed since it was tracked.
         // Looking up an expired key for writing deletes it.

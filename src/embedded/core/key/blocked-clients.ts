@@ -9,28 +9,28 @@ const NO_WAITERS: readonly Waiter[] = [];
 
 /** Tracks the sessions that are blocked on each key, in order of arrival, and the keys that are ready to serve them. */
 export class BlockedClients {
-  readonly #waiters = new Map<Database, Map<ByteString, Set<Waiter>>>();
-  #ready: { readonly db: Database; readonly key: ByteString }[] = [];
+  readonly #waitersByDbAndKey = new Map<Database, Map<ByteString, Set<Waiter>>>();
+  #readyKeys: { readonly db: Database; readonly key: ByteString }[] = [];
   /** All blocked sessions, including those that aren't waiting for a key, such as in WAIT. */
-  readonly #all = new Set<Waiter>();
+  readonly #allWaiters = new Set<Waiter>();
 
   /** The number of blocked sessions. */
   get size(): number {
-    return this.#all.size;
+    return this.#allWaiters.size;
   }
 
   get all(): ReadonlySet<Waiter> {
-    return this.#all;
+    return this.#allWaiters;
   }
 
   get hasReady(): boolean {
-    return this.#ready.length > 0;
+    return this.#readyKeys.length > 0;
   }
 
   add(waiter: Waiter): void {
-    this.#all.add(waiter);
-    let byKey = this.#waiters.get(waiter.db);
-    if (byKey === undefined) this.#waiters.set(waiter.db, (byKey = new Map()));
+    this.#allWaiters.add(waiter);
+    let byKey = this.#waitersByDbAndKey.get(waiter.db);
+    if (byKey === undefined) this.#waitersByDbAndKey.set(waiter.db, (byKey = new Map()));
     for (const key of new Set(waiter.block.keys)) {
       const queue = byKey.get(key);
       if (queue === undefined) byKey.set(key, new Set([waiter]));
@@ -41,15 +41,15 @@ export class BlockedClients {
   remove(waiter: Waiter): void {
     waiter.timer?.cancel();
     waiter.retryTimer?.cancel();
-    this.#all.delete(waiter);
-    const byKey = this.#waiters.get(waiter.db);
+    this.#allWaiters.delete(waiter);
+    const byKey = this.#waitersByDbAndKey.get(waiter.db);
     if (byKey === undefined) return;
     for (const key of new Set(waiter.block.keys)) {
       const queue = byKey.get(key);
       queue?.delete(waiter);
       if (queue?.size === 0) byKey.delete(key);
     }
-    if (byKey.size === 0) this.#waiters.delete(waiter.db);
+    if (byKey.size === 0) this.#waitersByDbAndKey.delete(waiter.db);
   }
 
   /**
@@ -57,28 +57,28 @@ export class BlockedClients {
    * for it.
    */
   markReady(db: Database, key: ByteString): void {
-    if (this.size === 0 || !this.#waiters.get(db)?.has(key)) return;
-    if (this.#ready.some((r) => r.db === db && r.key === key)) return;
-    this.#ready.push({ db, key });
+    if (this.size === 0 || !this.#waitersByDbAndKey.get(db)?.has(key)) return;
+    if (this.#readyKeys.some((r) => r.db === db && r.key === key)) return;
+    this.#readyKeys.push({ db, key });
   }
 
   /** Marks every awaited key in a database as ready, because SWAPDB and FLUSHDB can change any of them. */
   markAllReady(db: Database): void {
-    for (const key of this.#waiters.get(db)?.keys() ?? []) this.markReady(db, key);
+    for (const key of this.#waitersByDbAndKey.get(db)?.keys() ?? []) this.markReady(db, key);
   }
 
   /** Counts the keys that sessions are blocked on, optionally only for the command with the given name. */
   keyCount(name?: string): number {
     let count = 0;
-    for (const byKey of this.#waiters.values())
+    for (const byKey of this.#waitersByDbAndKey.values())
       for (const waiters of byKey.values())
         if (name === undefined || [...waiters].some(({ command }) => command.name === name)) count++;
     return count;
   }
 
   takeReady(): readonly { readonly db: Database; readonly key: ByteString }[] {
-    const ready = this.#ready;
-    this.#ready = [];
+    const ready = this.#readyKeys;
+    this.#readyKeys = [];
     return ready;
   }
 
@@ -87,6 +87,6 @@ export class BlockedClients {
    * served.
    */
   waitingFor(db: Database, key: ByteString): Iterable<Waiter> {
-    return this.#waiters.get(db)?.get(key) ?? NO_WAITERS;
+    return this.#waitersByDbAndKey.get(db)?.get(key) ?? NO_WAITERS;
   }
 }

@@ -17,26 +17,28 @@ export interface FieldExpiryHost {
 /** The field or fields that a command names. Undefined stands for all fields. */
 export type NamedFields = ByteString | readonly ByteString[] | undefined;
 
-export interface Purge {
+export interface PurgeRequest {
   readonly db: Database;
   readonly key: ByteString;
   readonly hash: HashValue;
-  readonly named?: NamedFields;
+  readonly namedFields?: NamedFields;
   /** Set if the command is about to add fields, so that an emptied hash must not be deleted. */
   readonly keepsKey?: boolean;
 }
 
 /** Deletes expired fields. Returns false if that emptied the hash, in which case the key is deleted too. */
-export function purgeFields(
+export function purgeExpiredFields(
   engine: FieldExpiryHost,
-  { db, key, hash, named, keepsKey = false }: Purge,
+  { db, key, hash, namedFields, keepsKey = false }: PurgeRequest,
 ): boolean {
   const { keyspace, effects, compat } = engine;
-  if (keyspace.expiredKeys !== 'removed' || hash.firstExpiryMs >= keyspace.nowMs()) return true;
+  if (keyspace.expiredKeys !== 'removed' || hash.earliestExpiryAtMs >= keyspace.nowMs()) return true;
   db.willChange(key);
-  const only = compat.expiresFieldsOnAccess ? named : undefined;
+  const only = compat.expiresFieldsOnAccess ? namedFields : undefined;
   const fields =
-    only === undefined ? hash.takeExpired(keyspace.nowMs()) : takeNamed(hash, only, keyspace.nowMs());
+    only === undefined
+      ? hash.takeExpired(keyspace.nowMs())
+      : removeExpiredNamedFields(hash, only, keyspace.nowMs());
   if (fields.length === 0) return true;
   engine.fieldExpiry.expiredFields += fields.length;
   effects.record(db.index, [bytes('HDEL'), key, ...fields]);
@@ -52,7 +54,11 @@ export function purgeFields(
   return isLeft;
 }
 
-function takeNamed(hash: HashValue, named: NonNullable<NamedFields>, nowMs: number): readonly ByteString[] {
+function removeExpiredNamedFields(
+  hash: HashValue,
+  named: NonNullable<NamedFields>,
+  nowMs: number,
+): readonly ByteString[] {
   return [named].flat().filter((field) => (hash.expiryOf(field) ?? nowMs) < nowMs && hash.delete(field));
 }
 
@@ -60,16 +66,16 @@ function takeNamed(hash: HashValue, named: NonNullable<NamedFields>, nowMs: numb
  * Returns a hash without its expired fields, or undefined if no fields remain. On a master, the expired fields are
  * deleted. A replica must wait for its master to delete them, so there the function returns a filtered copy.
  */
-export function withoutExpired(
+export function withoutExpiredFields(
   { db, server }: { readonly db: Database; readonly server: FieldExpiryHost },
   key: ByteString,
   hash: HashValue | undefined,
-  named?: NamedFields,
+  namedFields?: NamedFields,
 ): HashValue | undefined {
   const { keyspace } = server;
-  if (hash === undefined || !hash.expires || hash.firstExpiryMs >= keyspace.nowMs()) return hash;
+  if (hash === undefined || !hash.hasFieldTtls || hash.earliestExpiryAtMs >= keyspace.nowMs()) return hash;
   if (keyspace.expiredKeys !== 'hidden')
-    return purgeFields(server, { db, key, hash, named }) ? hash : undefined;
+    return purgeExpiredFields(server, { db, key, hash, namedFields }) ? hash : undefined;
   const shown = hash.clone();
   shown.takeExpired(keyspace.nowMs());
   return shown.size > 0 ? shown : undefined;

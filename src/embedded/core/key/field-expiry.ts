@@ -6,14 +6,14 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
-import { TimedKeys } from '../../keyspace/value/timed-keys.ts';
+import { KeyExpiryIndex } from '../../keyspace/value/timed-keys.ts';
 import type { Value } from '../../keyspace/value/value.ts';
-import { type FieldExpiryHost, purgeFields } from './expired-fields.ts';
+import { type FieldExpiryHost, purgeExpiredFields } from './expired-fields.ts';
 
 export class FieldExpiry {
   readonly #engine: FieldExpiryHost;
   /** For each database, the keys of hashes that have expiring fields, with the earliest expire time of each. */
-  #keys: TimedKeys[] = [];
+  #hashKeysByDb: KeyExpiryIndex[] = [];
   /** The number of fields that have expired. */
   expiredFields = 0;
   /** The part of `expiredFields` that the cron has deleted. */
@@ -25,38 +25,39 @@ export class FieldExpiry {
 
   /** Whether any hash may contain fields with a TTL. */
   get isUsed(): boolean {
-    return this.#keys.some(({ size }) => size > 0);
+    return this.#hashKeysByDb.some(({ size }) => size > 0);
   }
 
   /** The keys in a database that may be hashes with expiring fields. */
   candidatesIn(db: Database): readonly ByteString[] {
-    return this.#keys[db.index]?.keys ?? [];
+    return this.#hashKeysByDb[db.index]?.keys ?? [];
   }
 
   /** Returns the Unix time in ms at which the next field expires, or undefined if no field has a TTL. */
   nextMs(): number | undefined {
-    const firstMs = Math.min(...this.#keys.map((keys) => keys.firstMs));
+    const firstMs = Math.min(...this.#hashKeysByDb.map((keys) => keys.earliestAtMs));
     return firstMs === Number.POSITIVE_INFINITY ? undefined : firstMs;
   }
 
   /** Call this after storing a key or setting a TTL on its fields. */
   watch(db: Database, key: ByteString, value: Value): void {
-    if (value instanceof HashValue && value.expires) this.#keysOf(db.index).set(key, value.firstExpiryMs);
+    if (value instanceof HashValue && value.hasFieldTtls)
+      this.#hashKeysOfDb(db.index).set(key, value.earliestExpiryAtMs);
   }
 
   /** Deletes the expired fields of up to `limit` hashes in each database. */
   expireDue(limit: number): void {
     const before = this.expiredFields;
-    for (const [index, keys] of this.#keys.entries()) {
+    for (const [index, keys] of this.#hashKeysByDb.entries()) {
       const db = this.#engine.keyspace.databases[index] as Database;
-      for (let left = limit; left > 0 && keys.firstMs < this.#engine.keyspace.nowMs(); left--) {
-        const key = keys.firstKey as ByteString;
+      for (let left = limit; left > 0 && keys.earliestAtMs < this.#engine.keyspace.nowMs(); left--) {
+        const key = keys.earliestKey as ByteString;
         const value = db.peek(key);
         keys.delete(key);
         if (
           value instanceof HashValue &&
-          value.expires &&
-          purgeFields(this.#engine, { db, key, hash: value })
+          value.hasFieldTtls &&
+          purgeExpiredFields(this.#engine, { db, key, hash: value })
         )
           this.watch(db, key, value);
       }
@@ -71,23 +72,23 @@ export class FieldExpiry {
 
   /** Call this after a database was flushed. */
   clear(db: Database): void {
-    if (this.#keys[db.index] !== undefined) this.#keys[db.index] = new TimedKeys();
+    if (this.#hashKeysByDb[db.index] !== undefined) this.#hashKeysByDb[db.index] = new KeyExpiryIndex();
   }
 
   /** Call this after two databases were swapped. */
   swap(first: Database, second: Database): void {
-    const [ofFirst, ofSecond] = [this.#keysOf(first.index), this.#keysOf(second.index)];
-    this.#keys[first.index] = ofSecond;
-    this.#keys[second.index] = ofFirst;
+    const [ofFirst, ofSecond] = [this.#hashKeysOfDb(first.index), this.#hashKeysOfDb(second.index)];
+    this.#hashKeysByDb[first.index] = ofSecond;
+    this.#hashKeysByDb[second.index] = ofFirst;
   }
 
   /** Call this after the data was replaced with a copy of another engine's data. */
   copyFrom(other: FieldExpiry): void {
-    this.#keys = other.#keys.map((keys) => keys.clone());
+    this.#hashKeysByDb = other.#hashKeysByDb.map((keys) => keys.clone());
   }
 
-  #keysOf(index: number): TimedKeys {
-    while (this.#keys.length <= index) this.#keys.push(new TimedKeys());
-    return this.#keys[index] as TimedKeys;
+  #hashKeysOfDb(index: number): KeyExpiryIndex {
+    while (this.#hashKeysByDb.length <= index) this.#hashKeysByDb.push(new KeyExpiryIndex());
+    return this.#hashKeysByDb[index] as KeyExpiryIndex;
   }
 }

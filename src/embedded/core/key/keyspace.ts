@@ -8,9 +8,9 @@ import { KeyTable } from '../../../base/structs/key-table.ts';
 import { StringPool } from '../../../base/structs/string-pool.ts';
 import type { World } from '../../../base/world.ts';
 import { Database } from '../../keyspace/database.ts';
-import type { DatabaseHost, ExpiredKeys } from '../../keyspace/database-host.ts';
-import type { AccessRule } from '../../keyspace/usage/key-access.ts';
-import { LfuCounter, NoTouchRule } from '../../keyspace/usage/lfu.ts';
+import type { DatabaseHost, ExpiredKeyPolicy } from '../../keyspace/database-host.ts';
+import type { AccessStampPolicy } from '../../keyspace/usage/key-access.ts';
+import { LfuCounter, NoTouchPolicy } from '../../keyspace/usage/lfu.ts';
 import type { Session } from '../client/session.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Config } from '../parameter/config.ts';
@@ -18,7 +18,7 @@ import {
   EVENT_CLASS,
   type EventClass,
   eventMessages,
-  FIELD_CHANNELS,
+  FIELD_CHANNEL_MASK,
   type FieldEvent,
   fieldMessages,
 } from '../parameter/keyspace-event.ts';
@@ -62,29 +62,29 @@ export class Keyspace implements DatabaseHost<Database> {
   /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
   lfuCounter: LfuCounter | undefined;
   /** The eviction policy's rule for updating a key's access data. Undefined for LRU. */
-  policyRule: AccessRule | undefined;
+  policyRule: AccessStampPolicy | undefined;
   /**
    * The rule for updating a key's LRU/LFU data when the key is accessed. It is normally `policyRule`, but is
    * replaced while a command from a CLIENT NO-TOUCH client runs.
    */
-  accessRule: AccessRule | undefined;
+  accessRule: AccessStampPolicy | undefined;
   /** True while an RDB or AOF file is being loaded. Most commands are rejected during that time. */
   isLoading = false;
   /** True while a replica is applying commands from its master. */
   isApplying = false;
   readonly #host: KeyspaceHost;
   // These fields are copied from `#host` to save a property load on every write.
-  readonly #waiting: KeyspaceHost['waiting'];
+  readonly #blockedClients: KeyspaceHost['waiting'];
   readonly #watches: KeyspaceHost['watches'];
   readonly #tracking: KeyspaceHost['tracking'];
   readonly #limits: KeyspaceHost['limits'];
-  #unitNowMs = 0;
+  #executionUnitNowMs = 0;
   /** True under an LRM (least recently modified) policy, where only writes renew a key. */
   #touchesOnWriteOnly = false;
 
   constructor(host: KeyspaceHost) {
     this.#host = host;
-    this.#waiting = host.waiting;
+    this.#blockedClients = host.waiting;
     this.#watches = host.watches;
     this.#tracking = host.tracking;
     this.#limits = host.limits;
@@ -103,13 +103,13 @@ export class Keyspace implements DatabaseHost<Database> {
    * Returns the current time, which is frozen for each command, script or transaction. The clock is read on first use.
    */
   nowMs(): number {
-    if (this.#unitNowMs === 0) this.#unitNowMs = this.#host.world.nowMs();
-    return this.#unitNowMs;
+    if (this.#executionUnitNowMs === 0) this.#executionUnitNowMs = this.#host.world.nowMs();
+    return this.#executionUnitNowMs;
   }
 
   /** Clears the time cached by `nowMs`. The executor calls this before each command. */
   beginUnit(): void {
-    this.#unitNowMs = 0;
+    this.#executionUnitNowMs = 0;
   }
 
   /** Updates the LRU clock, which timestamps key accesses. Called by the cron. */
@@ -125,7 +125,7 @@ export class Keyspace implements DatabaseHost<Database> {
     if (restarts) this.lfuCounter = counts ? new LfuCounter(this, { world, config }) : undefined;
     this.#touchesOnWriteOnly = policy.endsWith('-lrm');
     this.accessRule = this.lfuCounter;
-    if (this.#touchesOnWriteOnly) this.accessRule = new NoTouchRule(this);
+    if (this.#touchesOnWriteOnly) this.accessRule = new NoTouchPolicy(this);
     this.policyRule = this.accessRule;
     if (restarts) for (const db of this.databases) db.resetAccessMarks();
   }
@@ -135,7 +135,7 @@ export class Keyspace implements DatabaseHost<Database> {
    * while clients are paused, because a failover needs the data to stay unchanged. Keys never expire while a file is
    * being loaded or the master's commands are being applied.
    */
-  get expiredKeys(): ExpiredKeys {
+  get expiredKeys(): ExpiredKeyPolicy {
     if (this.isLoading || this.isApplying) return 'kept';
     if (this.#host.clients.pause !== undefined) return 'hidden';
     if (this.#host.replication.used?.isReplica !== true) return 'removed';
@@ -148,7 +148,7 @@ export class Keyspace implements DatabaseHost<Database> {
   }
 
   get isAwaited(): boolean {
-    return this.#waiting.size > 0;
+    return this.#blockedClients.size > 0;
   }
 
   /** Reports a modified key (signalModifiedKey in Redis). `isByClient` is false if the key expired or was evicted. */
@@ -190,7 +190,7 @@ export class Keyspace implements DatabaseHost<Database> {
   }
 
   keyReady(db: Database, key: ByteString): void {
-    if (this.#waiting.size > 0) this.#waiting.markReady(db, key);
+    if (this.#blockedClients.size > 0) this.#blockedClients.markReady(db, key);
     if (this.eventMask !== 0) this.notify('n', 'new', key, db);
     const { cluster } = this.#host;
     if (cluster !== undefined) cluster.keyAdded(key);
@@ -222,7 +222,7 @@ export class Keyspace implements DatabaseHost<Database> {
   /** Publishes which fields a hash event concerns, if that is enabled. Call this right after the event itself. */
   notifyFields(db: Database, event: FieldEvent): void {
     const mask = this.eventMask;
-    if (mask === 0 || (mask & EVENT_CLASS.h) === 0 || (mask & FIELD_CHANNELS) === 0) return;
+    if (mask === 0 || (mask & EVENT_CLASS.h) === 0 || (mask & FIELD_CHANNEL_MASK) === 0) return;
     for (const [channel, message] of fieldMessages(mask, db.index, event))
       this.#host.pubsub.publish(channel, message);
   }

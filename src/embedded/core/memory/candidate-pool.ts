@@ -6,7 +6,7 @@
  * key-access.ts). If the slot still has that mark later, its key is just as good a candidate, even if it is a different
  * key. So the pool never needs to read or compare key names.
  */
-import type { AccessClock, KeyAccess } from '../../keyspace/usage/key-access.ts';
+import type { AccessClock, KeyAccessStamps } from '../../keyspace/usage/key-access.ts';
 
 /**
  * The pool size: twice the number of evictions per sampling round (DRAWN_FOR in eviction.ts). A smaller pool would lose
@@ -17,7 +17,7 @@ const CAPACITY = 32;
 /** The parts of a database that the pool reads: its size, its keys' usage statistics, and which keys have a TTL. */
 interface SampledDatabase {
   readonly size: number;
-  readonly use: Pick<KeyAccess, 'markOf' | 'ageOf'>;
+  readonly use: Pick<KeyAccessStamps, 'markOf' | 'ageOf'>;
   readonly expiries: { has(slot: number): boolean };
 }
 
@@ -28,7 +28,7 @@ export interface KeyLocation<Database> {
 }
 
 interface Candidate<Database> extends KeyLocation<Database> {
-  readonly mark: number;
+  readonly accessStamp: number;
   readonly age: number;
 }
 
@@ -47,22 +47,23 @@ export class CandidatePool<Database extends SampledDatabase> {
     const isFull = candidates.length === CAPACITY;
     const age = db.use.ageOf(slot, this.#clock);
     if (isFull && age <= (candidates[0] as Candidate<Database>).age) return;
-    const mark = db.use.markOf(slot);
-    for (const other of candidates) if (other.slot === slot && other.mark === mark && other.db === db) return;
+    const accessStamp = db.use.markOf(slot);
+    for (const other of candidates)
+      if (other.slot === slot && other.accessStamp === accessStamp && other.db === db) return;
     if (isFull) candidates.shift();
     let index = candidates.length;
     while (index > 0 && (candidates[index - 1] as Candidate<Database>).age > age) index--;
-    candidates.splice(index, 0, { db, slot, mark, age });
+    candidates.splice(index, 0, { db, slot, accessStamp, age });
   }
 
   /**
    * Removes and returns the oldest candidate that hasn't been accessed since it was sampled. With `hasExpiry`, it must
    * also have a TTL.
    */
-  take(hasExpiry: boolean): KeyLocation<Database> | undefined {
+  takeOldest(hasExpiry: boolean): KeyLocation<Database> | undefined {
     for (let oldest = this.#candidates.pop(); oldest !== undefined; oldest = this.#candidates.pop()) {
-      const { db, slot, mark } = oldest;
-      if (slot < db.size && db.use.markOf(slot) === mark && (!hasExpiry || db.expiries.has(slot)))
+      const { db, slot, accessStamp } = oldest;
+      if (slot < db.size && db.use.markOf(slot) === accessStamp && (!hasExpiry || db.expiries.has(slot)))
         return oldest;
     }
     return undefined;

@@ -36,27 +36,27 @@ export interface EvictionHost extends MemoryConsumers {
 
 export class Eviction {
   readonly #engine: EvictionHost;
-  readonly #data: DataSize;
+  readonly #dataSize: DataSize;
   /** Memory used by client buffers, scripts and other overhead, as last measured by the cron. */
   #overheadBytes = 0;
   readonly #policy: EvictionPolicy;
   #resumeTimer: Timer | undefined;
   /** The key that is being evicted, which `keyModified` doesn't need to measure again. */
-  #evicted: ByteString | undefined;
+  #keyBeingEvicted: ByteString | undefined;
 
   constructor(engine: EvictionHost) {
     const { keyspace, memory } = engine;
     this.#engine = engine;
     this.#policy = new EvictionPolicy(keyspace, engine);
-    this.#data = { bytes: 0, names: keyspace.fieldNames };
+    this.#dataSize = { bytes: 0, names: keyspace.fieldNames };
     memory.isLimited = true;
-    for (const db of keyspace.databases) db.measure(this.#data);
+    for (const db of keyspace.databases) db.measure(this.#dataSize);
     this.#overheadBytes = overheadBytes(engine);
   }
 
   /** The total size of all keys and values. */
   get dataBytes(): number {
-    return this.#data.bytes;
+    return this.#dataSize.bytes;
   }
 
   /** Called by the cron. Measures the overhead again, and evicts keys even if no requests arrive. */
@@ -74,14 +74,14 @@ export class Eviction {
     const { config, memory, replication, clients } = this.#engine;
     if (clients.pause !== undefined) return false;
     if (replication.used?.isReplica && config['replica-ignore-maxmemory']) return false;
-    if (this.#data.bytes + this.#overheadBytes > config.maxmemory) return true;
+    if (this.#dataSize.bytes + this.#overheadBytes > config.maxmemory) return true;
     if (memory.isFull) memory.isFull = false;
     return false;
   }
 
   /** Updates the recorded size of a key that the current command modified. */
   keyModified(db: Database, key: ByteString): void {
-    if (key === this.#evicted) return;
+    if (key === this.#keyBeingEvicted) return;
     db.measureAgain(key, this.#engine.memory.stored);
   }
 
@@ -94,7 +94,7 @@ export class Eviction {
     const limitMs = timeLimitMs(this.#engine.config['maxmemory-eviction-tenacity']);
     let startMs: number | undefined;
     for (let evicted = 1; this.isDue(); evicted++) {
-      const victim = this.#policy.choose();
+      const victim = this.#policy.chooseKey();
       if (victim === undefined) {
         memory.isFull = true;
         return;
@@ -120,11 +120,11 @@ export class Eviction {
     const { keyspace, stats, effects, config } = this.#engine;
     const key = db.removeSlot(slot);
     if (key === undefined) return;
-    this.#evicted = key;
+    this.#keyBeingEvicted = key;
     stats.evictedKeys++;
     effects.record(db.index, [deletionCommand(config['lazyfree-lazy-eviction']), key]);
     keyspace.keyModified(db, key, false);
-    this.#evicted = undefined;
+    this.#keyBeingEvicted = undefined;
     keyspace.notify('e', 'evicted', key, db);
   }
 
@@ -163,15 +163,15 @@ class EvictionPolicy {
   }
 
   /** Returns the next key to evict, or undefined if the policy allows none. */
-  choose(): KeyLocation<Database> | undefined {
+  chooseKey(): KeyLocation<Database> | undefined {
     const policy = this.#host.config['maxmemory-policy'];
     if (policy === 'noeviction') return undefined;
-    if (policy === 'volatile-ttl') return this.#firstToExpire();
+    if (policy === 'volatile-ttl') return this.#chooseShortestTtl();
     const hasExpiry = policy.startsWith('volatile');
-    return policy.endsWith('random') ? this.#random(hasExpiry) : this.#oldest(hasExpiry);
+    return policy.endsWith('random') ? this.#chooseRandom(hasExpiry) : this.#chooseLeastUsed(hasExpiry);
   }
 
-  #random(hasExpiry: boolean): KeyLocation<Database> | undefined {
+  #chooseRandom(hasExpiry: boolean): KeyLocation<Database> | undefined {
     const { world } = this.#host;
     const { databases } = this.#keyspace;
     for (let i = 0; i < databases.length; i++) {
@@ -186,7 +186,7 @@ class EvictionPolicy {
    * Returns the key with the shortest TTL. Redis approximates this by sampling, but our expiry heap gives the exact
    * answer.
    */
-  #firstToExpire(): KeyLocation<Database> | undefined {
+  #chooseShortestTtl(): KeyLocation<Database> | undefined {
     let first: Database | undefined;
     let firstMs = Number.POSITIVE_INFINITY;
     for (const db of this.#keyspace.databases) {
@@ -199,19 +199,19 @@ class EvictionPolicy {
   }
 
   /** Returns the least recently or least frequently used key among the new samples and the pool. */
-  #oldest(hasExpiry: boolean): KeyLocation<Database> | undefined {
+  #chooseLeastUsed(hasExpiry: boolean): KeyLocation<Database> | undefined {
     if (this.#evictionsUntilResample > 0) {
       this.#evictionsUntilResample--;
-      const victim = this.#pool.take(hasExpiry);
+      const victim = this.#pool.takeOldest(hasExpiry);
       if (victim !== undefined) return victim;
     }
     this.#evictionsUntilResample = EVICTIONS_PER_SAMPLE - 1;
     this.#sampleKeys(hasExpiry);
-    const victim = this.#pool.take(hasExpiry);
+    const victim = this.#pool.takeOldest(hasExpiry);
     if (victim !== undefined) return victim;
     // Every candidate in the pool had been accessed since it was sampled. The pool is now empty, so sample again.
     this.#sampleKeys(hasExpiry);
-    return this.#pool.take(hasExpiry);
+    return this.#pool.takeOldest(hasExpiry);
   }
 
   /** Samples random keys from all databases into the eviction pool. */

@@ -4,33 +4,33 @@ import { bytesBetweenChecks, heapRoomBytes, MAX_UNCHECKED_BYTES } from '../../..
 import type { Reply } from '../../../base/reply.ts';
 
 /** A reply of up to this size costs no more than the command that asked for it. */
-const SMALL_BYTES = 64;
+const SMALL_REPLY_BYTES = 64;
 /** A generous guess for one element of a collection, which isn't worth measuring. */
 const ELEMENT_BYTES = 1024;
 
-export class ReplyRoom {
+export class ReplyHeapGuard {
   #uncheckedBytes = 0;
-  #firstRoom: number | undefined;
-  #isFull = false;
+  #initialFreeHeapBytes: number | undefined;
+  #isHeapFull = false;
 
   /** Returns the reply, or an error in its place once the heap is full. */
   admit(reply: Reply): Reply {
-    const size = estimate(reply);
-    if (size <= SMALL_BYTES) return reply;
+    const size = estimateReplyBytes(reply);
+    if (size <= SMALL_REPLY_BYTES) return reply;
     this.#uncheckedBytes += size;
-    if (!this.#isFull && this.#uncheckedBytes > MAX_UNCHECKED_BYTES) {
+    if (!this.#isHeapFull && this.#uncheckedBytes > MAX_UNCHECKED_BYTES) {
       this.#uncheckedBytes = 0;
       const margin = bytesBetweenChecks();
       const room = heapRoomBytes(margin);
-      this.#firstRoom ??= room;
+      this.#initialFreeHeapBytes ??= room;
       // Replies may always use a little of the heap, so that reads keep working when writes no longer do.
-      this.#isFull = room < margin && this.#firstRoom - room > margin / 4;
+      this.#isHeapFull = room < margin && this.#initialFreeHeapBytes - room > margin / 4;
     }
-    return this.#isFull ? REPLY_TOO_LARGE : reply;
+    return this.#isHeapFull ? REPLY_TOO_LARGE : reply;
   }
 }
 
-function estimate(reply: Reply): number {
+function estimateReplyBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
   if (typeof reply !== 'object' || reply === null) return 0;
   if (!('kind' in reply)) return reply.length * ELEMENT_BYTES;

@@ -16,7 +16,7 @@ import type { Session } from '../client/session.ts';
 /** The memory used by an empty engine. */
 const ENGINE_BYTES = 50_000;
 /** The number of keys sampled per database to estimate its size, when sizes aren't being tracked. */
-const SAMPLED_KEYS = 256;
+const KEY_SAMPLE_SIZE = 256;
 
 /** How long the process's memory statistics are cached, as in Redis. Querying the OS takes 0.1 ms. */
 const PROCESS_MEMORY_CACHE_MS = 100;
@@ -26,7 +26,7 @@ export interface MemoryUsage {
   readonly peakBytes: number;
   /** Total usage, which is what `maxmemory` limits. */
   readonly totalBytes: number;
-  readonly startBytes: number;
+  readonly startupBytes: number;
   readonly clientBytes: number;
   readonly scriptBytes: number;
   readonly functionBytes: number;
@@ -57,7 +57,7 @@ interface StoredScripts {
 }
 
 export function memoryUsage(consumers: MemoryConsumers): MemoryUsage {
-  const dataBytes = consumers.limits.eviction?.dataBytes ?? estimateData(consumers);
+  const dataBytes = consumers.limits.eviction?.dataBytes ?? estimateDataBytes(consumers);
   const clientBytes = clientsBytes(consumers);
   const scriptBytes = consumers.scripts.used?.usage().sourceBytes ?? 0;
   const functionBytes = consumers.scripts.used?.functions.usage().bytes ?? 0;
@@ -75,7 +75,7 @@ export function memoryUsage(consumers: MemoryConsumers): MemoryUsage {
   return {
     peakBytes: consumers.memory.peakBytes,
     totalBytes,
-    startBytes: ENGINE_BYTES,
+    startupBytes: ENGINE_BYTES,
     clientBytes,
     scriptBytes,
     functionBytes,
@@ -109,10 +109,10 @@ export function overheadBytes(consumers: MemoryConsumers): number {
 }
 
 /** Estimates the data size from a sample of keys, since sizes are only tracked when `maxmemory` is set. */
-function estimateData({ keyspace: { databases, fieldNames } }: MemoryConsumers): number {
+function estimateDataBytes({ keyspace: { databases, fieldNames } }: MemoryConsumers): number {
   let sum = 0;
   for (const db of databases) {
-    const looked = Math.min(db.size, SAMPLED_KEYS);
+    const looked = Math.min(db.size, KEY_SAMPLE_SIZE);
     let bytes = 0;
     for (let i = 0; i < looked; i++)
       bytes += keyBytes(db.keyInSlot(Math.floor((i * db.size) / looked)), { samples: 5, names: fieldNames });

@@ -9,7 +9,7 @@ import type { Config } from '../parameter/config.ts';
 export type LogName = 'slow' | 'large-request' | 'large-reply';
 
 /** The two settings for each log: its threshold (-1 disables logging) and its maximum length. */
-const PARAMETERS = {
+const PARAMETERS_BY_LOG = {
   slow: ['slowlog-log-slower-than', 'slowlog-max-len'],
   'large-request': ['commandlog-request-larger-than', 'commandlog-large-request-max-len'],
   'large-reply': ['commandlog-reply-larger-than', 'commandlog-large-reply-max-len'],
@@ -50,7 +50,7 @@ export class CommandLog {
 
   /** The threshold at which requests are logged, or Infinity if the log is disabled. */
   get least(): number {
-    const [min, length] = PARAMETERS[this.#name];
+    const [min, length] = PARAMETERS_BY_LOG[this.#name];
     const isOff = this.#config[min] < 0 || (this.#keepsEntriesAtZeroLength && this.#config[length] === 0);
     return isOff ? Number.POSITIVE_INFINITY : this.#config[min];
   }
@@ -63,7 +63,7 @@ export class CommandLog {
     this.#entries.push({ ...request, argv: truncateRequest(request.argv, this.#config), id: this.#nextId++ });
     const { count, sum, max } = this.totals;
     this.totals = { count: count + 1, sum: sum + request.amount, max: Math.max(max, request.amount) };
-    const excess = this.#entries.length - this.#config[PARAMETERS[this.#name][1]];
+    const excess = this.#entries.length - this.#config[PARAMETERS_BY_LOG[this.#name][1]];
     if (excess === 1) this.#entries.shift();
     else if (excess > 1) this.#entries.splice(0, excess);
   }

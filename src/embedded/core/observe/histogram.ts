@@ -4,7 +4,7 @@
  */
 
 /** The number of significant bits kept for each value. */
-const PRECISION = 8;
+const PRECISION_BITS = 8;
 const MAX_NANOS = 1e9;
 /**
  * `steps` groups durations into power-of-two ranges. The first range ends at 2^FIRST_STEP_POWER ns (about 1 µs), and
@@ -22,7 +22,7 @@ export class Histogram {
   /** The count for each bucket, keyed by the bucket's highest value. */
   readonly #counts = new Map<number, number>();
   /** The number of durations in each power-of-two range (not cumulative). */
-  readonly #steps: number[] = [];
+  readonly #countsByStep: number[] = [];
   #total = 0;
 
   get total(): number {
@@ -35,15 +35,15 @@ export class Histogram {
     this.#counts.set(highest, (this.#counts.get(highest) ?? 0) + times);
     this.#total += times;
     const step = stepOf(highest);
-    while (this.#steps.length <= step) this.#steps.push(0);
-    this.#steps[step] = (this.#steps[step] as number) + times;
+    while (this.#countsByStep.length <= step) this.#countsByStep.push(0);
+    this.#countsByStep[step] = (this.#countsByStep[step] as number) + times;
   }
 
   /** Returns the given percentile in µs. Percentile 0 is the minimum. */
   percentile(percent: number): number {
     const wanted = Math.max(1, Math.floor((percent / 100) * this.#total + 0.5));
     let count = 0;
-    for (const [highest, times] of this.#sorted()) {
+    for (const [highest, times] of this.#sortedBuckets()) {
       count += times;
       if (count >= wanted) return (percent === 0 ? lowestOfBucket(highest) : highest) / 1000;
     }
@@ -54,7 +54,7 @@ export class Histogram {
   steps(): readonly HistogramStep[] {
     const steps: HistogramStep[] = [];
     let count = 0;
-    for (const [step, added] of this.#steps.entries()) {
+    for (const [step, added] of this.#countsByStep.entries()) {
       if (added === 0) continue;
       count += added;
       steps.push({ micros: Math.floor(highestOfBucket(2 ** (FIRST_STEP_POWER + step)) / 1000), count });
@@ -62,7 +62,7 @@ export class Histogram {
     return steps;
   }
 
-  #sorted(): readonly (readonly [number, number])[] {
+  #sortedBuckets(): readonly (readonly [number, number])[] {
     return [...this.#counts].sort(([a], [b]) => a - b);
   }
 }
@@ -85,5 +85,5 @@ function highestOfBucket(value: number): number {
 }
 
 function widthOfBucket(value: number): number {
-  return 2 ** Math.max(0, 32 - Math.clz32(value) - PRECISION);
+  return 2 ** Math.max(0, 32 - Math.clz32(value) - PRECISION_BITS);
 }

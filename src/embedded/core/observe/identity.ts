@@ -4,11 +4,11 @@ import type { World } from '../../../base/world.ts';
 
 const RUN_ID_LENGTH = 40;
 
-export class Identity {
+export class ServerIdentity {
   runId: ByteString;
   startedAtMs: number;
   readonly #world: World;
-  #historyId: string | undefined;
+  #replicationId: string | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -24,7 +24,7 @@ export class Identity {
 
   /** The initial replication ID, which identifies the dataset's history to replicas. Generated on first use. */
   get historyId(): string {
-    return (this.#historyId ??= this.#world.randomName(20));
+    return (this.#replicationId ??= this.#world.randomName(20));
   }
 
   #newRunId(): ByteString {

@@ -5,7 +5,7 @@
  * short-request.ts). A client's other requests are timed in batches (see short-calls.ts).
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { Session } from '../client/session.ts';
 import { type Command, FLAGS } from '../command/command.ts';
 import type { CommandTable } from '../command/command-table.ts';
@@ -14,9 +14,9 @@ import { CommandLog, type LogName } from './command-log.ts';
 import { LatencyEvents } from './latency-events.ts';
 import { type MonitoredEngine, Monitors } from './monitor.ts';
 import { withoutSecrets } from './redaction.ts';
-import { ShortCalls } from './short-calls.ts';
+import { FastCallBatchTimer } from './short-calls.ts';
 import { maxFastArgumentCount } from './short-request.ts';
-import { type SlowRequest, slowestOf } from './slow-request.ts';
+import { guessSlowestRequest, type SlowRequest } from './slow-request.ts';
 import type { Stats } from './stats.ts';
 
 /** The number of initial calls of each command that are always timed. */
@@ -29,7 +29,7 @@ const MIN_SLOW_MICROS = 1000;
 /** The parts of the engine that Observer depends on. */
 export interface ObservedEngine extends MonitoredEngine {
   readonly config: Config;
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   readonly stats: Stats;
   readonly commands: CommandTable;
 }
@@ -57,7 +57,7 @@ export class Observer {
   readonly latency: LatencyEvents;
   readonly #engine: ObservedEngine;
   /** Times, in batches, the requests that aren't timed individually. */
-  readonly shortCalls: ShortCalls;
+  readonly shortCalls: FastCallBatchTimer;
   #timesAllCalls = false;
 
   constructor(engine: ObservedEngine) {
@@ -71,7 +71,7 @@ export class Observer {
       'large-reply': log('large-reply'),
     };
     this.latency = new LatencyEvents(engine.config);
-    this.shortCalls = new ShortCalls(engine.world, (session, requests, ms) =>
+    this.shortCalls = new FastCallBatchTimer(engine.world, (session, requests, ms) =>
       this.#logSlowest(session, requests, ms),
     );
   }
@@ -151,7 +151,7 @@ export class Observer {
 
   /** Records the duration of a call that `wants` selected. `sinceMs` is its start time on the monotonic clock. */
   took(ctx: CallContext, call: Call, sinceMs: number): void {
-    const ms = this.#lap() - sinceMs;
+    const ms = this.#msSinceLastReading() - sinceMs;
     if ((call.command.mask & FLAGS.skip_monitor) !== 0) this.#isTimingScript = false;
     this.#engine.stats.addSample(call.command, ms * 1000);
     this.#record(ctx, call, ms);
@@ -162,7 +162,7 @@ export class Observer {
    * script.
    */
   recordSlowCall(ctx: CallContext, call: Call, sinceMs: number): void {
-    const ms = this.#lap() - sinceMs;
+    const ms = this.#msSinceLastReading() - sinceMs;
     this.#isTimingScript = false;
     this.#engine.stats.addCall(call.command, ms * 1000);
     this.#record(ctx, call, ms);
@@ -177,7 +177,7 @@ export class Observer {
     if (command !== undefined && !this.#isTimingScript) this.recordSlowCall(ctx, { command, argv }, sinceMs);
   }
 
-  #lap(): number {
+  #msSinceLastReading(): number {
     const nowMs = this.#engine.world.monotonicMs();
     this.shortCalls.lap(nowMs);
     return nowMs;
@@ -190,27 +190,27 @@ export class Observer {
     if ((command.mask & FLAGS.skip_slowlog) !== 0 || !this.#isSlow(ms)) return;
     const slow = { argv: withoutSecrets(command, argv), ms };
     if (ctx.inScript) this.#logScriptCommand(ctx, slow);
-    else this.#log(ctx.session, slow);
+    else this.#addToSlowLog(ctx.session, slow);
   }
 
   /** Logs a slow command called by a script. Only Valkey attributes it to the client that ran the script. */
   #logScriptCommand({ session, client }: CallContext, slow: SlowRequest): void {
     const { reportsScriptCaller, showsNoAddressOfScripts } = this.#engine.compat;
-    if (reportsScriptCaller) this.#log(client, slow);
-    else this.#log(session, slow, showsNoAddressOfScripts ? '' : '?:0');
+    if (reportsScriptCaller) this.#addToSlowLog(client, slow);
+    else this.#addToSlowLog(session, slow, showsNoAddressOfScripts ? '' : '?:0');
   }
 
   /** Logs the most likely culprit when a batch of normally fast requests was slow. */
   #logSlowest(session: Session, requests: readonly (readonly ByteString[])[], ms: number): void {
-    const slow = slowestOf(this.#engine, session.db, { requests, ms });
-    if (slow !== undefined && this.#isSlow(slow.ms)) this.#log(session, slow);
+    const slow = guessSlowestRequest(this.#engine, session.db, { requests, ms });
+    if (slow !== undefined && this.#isSlow(slow.ms)) this.#addToSlowLog(session, slow);
   }
 
   #isSlow(ms: number): boolean {
     return Math.floor(ms * 1000) >= this.logs.slow.least;
   }
 
-  #log({ peer, name }: Session, { argv, ms }: SlowRequest, addr = peer.describe().addr): void {
+  #addToSlowLog({ peer, name }: Session, { argv, ms }: SlowRequest, addr = peer.describe().addr): void {
     const amount = Math.floor(ms * 1000);
     this.logs.slow.add({ argv, amount, atMs: this.#engine.world.nowMs(), addr, clientName: name });
   }

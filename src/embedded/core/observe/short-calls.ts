@@ -1,14 +1,14 @@
 /**
- * ShortCalls: detects when a normally fast command is slow, because of an unusually large value, a garbage collection,
+ * FastCallBatchTimer: detects when a normally fast command is slow, because of an unusually large value, a garbage collection,
  * or the OS descheduling the process. Reading the clock costs a tenth of a SET, so it is only read once per batch of up
- * to MAX_CALLS pipelined requests.
+ * to MAX_CALLS_PER_BATCH pipelined requests.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { World } from '../../../base/world.ts';
 import type { Session } from '../client/session.ts';
 
 /** The clock is read after this many calls. */
-const MAX_CALLS = 16;
+const MAX_CALLS_PER_BATCH = 16;
 
 /** Receives a batch of requests whose total duration reached the slow threshold. */
 export type SlowBatchHandler = (
@@ -17,7 +17,7 @@ export type SlowBatchHandler = (
   ms: number,
 ) => void;
 
-export class ShortCalls {
+export class FastCallBatchTimer {
   /** The threshold for a slow batch. Infinity disables batch timing. */
   slowThresholdMs = Number.POSITIVE_INFINITY;
   readonly #world: Pick<World, 'monotonicMs'>;
@@ -29,7 +29,7 @@ export class ShortCalls {
    * array faster than to a long-lived one.
    */
   #requests: (readonly ByteString[])[] = [];
-  #sinceMs = 0;
+  #batchStartedAtMs = 0;
 
   constructor(world: Pick<World, 'monotonicMs'>, onSlowBatch: SlowBatchHandler) {
     this.#world = world;
@@ -45,7 +45,7 @@ export class ShortCalls {
   open(session: Session): void {
     if (this.slowThresholdMs === Number.POSITIVE_INFINITY) return;
     this.#session = session;
-    this.#sinceMs = this.#world.monotonicMs();
+    this.#batchStartedAtMs = this.#world.monotonicMs();
   }
 
   /** Finishes timing the requests started by `open`. */
@@ -56,28 +56,28 @@ export class ShortCalls {
 
   /** Adds a finished request to the current batch. Only for requests that weren't timed individually. */
   add(request: readonly ByteString[]): void {
-    if (this.#requests.push(request) === MAX_CALLS) this.lap(this.#world.monotonicMs());
+    if (this.#requests.push(request) === MAX_CALLS_PER_BATCH) this.lap(this.#world.monotonicMs());
   }
 
   /**
    * Ends the current batch and starts a new one. Also called around an individually timed command, to exclude its time.
    */
   lap(nowMs: number): void {
-    const ms = nowMs - this.#sinceMs;
+    const ms = nowMs - this.#batchStartedAtMs;
     if (ms >= this.slowThresholdMs && this.#session !== undefined && this.#requests.length > 0)
       this.#onSlowBatch(this.#session, this.#requests, ms);
-    this.#restart(nowMs);
+    this.#startBatch(nowMs);
   }
 
   /** Attributes the current batch's time to a script that turned out to be slow. Returns the batch's start time. */
   take(nowMs: number): number {
-    const sinceMs = this.isOpen ? this.#sinceMs : nowMs;
-    this.#restart(nowMs);
+    const sinceMs = this.isOpen ? this.#batchStartedAtMs : nowMs;
+    this.#startBatch(nowMs);
     return sinceMs;
   }
 
-  #restart(nowMs: number): void {
-    this.#sinceMs = nowMs;
+  #startBatch(nowMs: number): void {
+    this.#batchStartedAtMs = nowMs;
     if (this.#requests.length > 0) this.#requests = [];
   }
 }

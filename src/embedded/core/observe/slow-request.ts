@@ -4,7 +4,7 @@
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
-import { sizeOf } from '../../keyspace/value/value.ts';
+import { estimateFreedBytes } from '../../keyspace/value/value.ts';
 import { type Command, FLAGS } from '../command/command.ts';
 import type { CommandTable } from '../command/command-table.ts';
 import { resolveSubcommand } from '../command/request.ts';
@@ -18,7 +18,7 @@ export interface SlowRequest {
 }
 
 /** Returns the request that was most likely slow, or undefined if all of them are exempt from the slow log. */
-export function slowestOf(
+export function guessSlowestRequest(
   { commands, stats }: { readonly commands: CommandTable; readonly stats: Stats },
   db: Database,
   { requests, ms }: { readonly requests: readonly (readonly ByteString[])[]; readonly ms: number },
@@ -42,7 +42,7 @@ export function slowestOf(
 /** Returns the size of a request's arguments plus the value of its first key. */
 function requestAndValueSize(db: Database, argv: readonly ByteString[]): number {
   const value = argv[1] === undefined ? undefined : db.peek(argv[1]);
-  return argv.reduce((sum, { length }) => sum + length, value === undefined ? 0 : sizeOf(value));
+  return argv.reduce((sum, { length }) => sum + length, value === undefined ? 0 : estimateFreedBytes(value));
 }
 
 function averageMs(stats: Stats, command: Command): number {

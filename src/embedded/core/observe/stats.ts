@@ -109,15 +109,15 @@ export class Stats {
     const { id } = command;
     this.#lastMicros[id] = micros;
     const untimed = (this.calls[id] as number) - (this.#timedCalls[id] as number);
-    this.#add(command, micros, Math.max(1, untimed));
+    this.#recordDuration(command, micros, Math.max(1, untimed));
   }
 
   /** Records the duration of one call, in µs. */
   addCall(command: Command, micros: number): void {
-    this.#add(command, micros, 1);
+    this.#recordDuration(command, micros, 1);
   }
 
-  #add({ id }: Command, micros: number, calls: number): void {
+  #recordDuration({ id }: Command, micros: number, calls: number): void {
     this.#timedCalls[id] = (this.#timedCalls[id] as number) + calls;
     this.#micros[id] = (this.#micros[id] as number) + micros * calls;
     if (!this.#config['latency-tracking']) return;
@@ -136,7 +136,8 @@ export class Stats {
     const { id } = command;
     const histogram = this.#histograms[id];
     const untimed = (this.calls[id] as number) - (this.#timedCalls[id] as number);
-    if (histogram !== undefined && untimed > 0) this.#add(command, this.#lastMicros[id] as number, untimed);
+    if (histogram !== undefined && untimed > 0)
+      this.#recordDuration(command, this.#lastMicros[id] as number, untimed);
     return histogram;
   }
 

@@ -3,7 +3,7 @@
  * Setting that value is accepted, and any other is rejected. If the feature is implemented later, move its parameter to
  * `Config` and add a row in supported.ts.
  */
-import { BOOLEAN, integer, oneOf, type Rule, TEXT } from './parameter-type.ts';
+import { BOOLEAN, integer, oneOf, TEXT, type ValueRule } from './parameter-type.ts';
 
 /**
  * A parameter's validation rule, its only value, and optional marks. `immutable`: CONFIG SET rejects it regardless of
@@ -11,12 +11,12 @@ import { BOOLEAN, integer, oneOf, type Rule, TEXT } from './parameter-type.ts';
  * and logs that it has no effect.
  */
 export type FixedParameter = readonly [
-  rule: Rule,
+  rule: ValueRule,
   value: string,
   ...marks: readonly ('immutable' | 'ignorable')[],
 ];
 
-export const FIXED: Readonly<Record<string, FixedParameter>> = {
+export const FIXED_PARAMETERS: Readonly<Record<string, FixedParameter>> = {
   activedefrag: [BOOLEAN, 'no', 'ignorable'],
   'cluster-port': [integer(0, '65535'), '0', 'immutable', 'ignorable'],
   'enable-module-command': [oneOf('no', 'yes', 'local'), 'no', 'immutable', 'ignorable'],

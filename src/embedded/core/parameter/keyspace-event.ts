@@ -31,9 +31,9 @@ type Letter = keyof typeof EVENT_CLASS;
 export type EventClass = Exclude<Letter, 'K' | 'E' | 'S' | 'T' | 'I' | 'V'>;
 
 /** The bits that select the channels for events about hash fields (Redis 8.8). */
-export const FIELD_CHANNELS = EVENT_CLASS.S | EVENT_CLASS.T | EVENT_CLASS.I | EVENT_CLASS.V;
+export const FIELD_CHANNEL_MASK = EVENT_CLASS.S | EVENT_CLASS.T | EVENT_CLASS.I | EVENT_CLASS.V;
 /** The bits that select channels rather than classes. Without any of them, nothing is published. */
-export const CHANNELS = EVENT_CLASS.K | EVENT_CLASS.E | FIELD_CHANNELS;
+export const CHANNEL_MASK = EVENT_CLASS.K | EVENT_CLASS.E | FIELD_CHANNEL_MASK;
 
 /** The valid letters, as the error messages of Redis 7.0 and 8.8 list them. */
 export const REDIS_7_0_LETTERS = 'Ag$lshzxeKEtmdn';

@@ -1,5 +1,5 @@
 /** Log: sends listeners the lines that redis-server would write to its log file, filtered by `loglevel`. */
-import { microtask } from '../../../base/event-loop.ts';
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { Config } from './config.ts';
 
 /** The levels used by the `loglevel` setting and `redis.log()`, from least to most severe. */
@@ -56,7 +56,7 @@ export class Log {
       try {
         listener({ level, message });
       } catch (error) {
-        microtask(() => {
+        realQueueMicrotask(() => {
           throw error;
         });
       }

@@ -18,58 +18,58 @@ const ALIASES: Readonly<Record<string, string>> = {
   'server-cpulist': 'server_cpulist',
 };
 
-const COUNT = integer(0);
-const PORT = integer(0, '65535');
+const COUNT_RULE = integer(0);
+const PORT_RULE = integer(0, '65535');
 
 /**
  * Settings that have no effect in tidelock, with their defaults. If a setting is marked `ignorable`, a non-default
  * value is accepted and logged as ignored. For the rest, a non-default value is rejected, because ignoring it would
  * affect access control or the stored data.
  */
-const SETTINGS: Readonly<Record<string, FixedParameter>> = {
+const NO_EFFECT_SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'active-defrag-cycle-us': [integer(0, '100000'), '500', 'ignorable'],
-  'aof-load-corrupt-tail-max-size': [COUNT, '0', 'ignorable'],
+  'aof-load-corrupt-tail-max-size': [COUNT_RULE, '0', 'ignorable'],
   'array-slice-size': [integer(256, '65536'), '4096', 'ignorable'],
   'array-sparse-kmax': [integer(0, '256'), '10', 'ignorable'],
   'array-sparse-kmin': [integer(0, '256'), '5', 'ignorable'],
   'availability-zone': [TEXT, '', 'ignorable'],
-  'backup-sealed-ttl': [COUNT, '0', 'ignorable'],
+  'backup-sealed-ttl': [COUNT_RULE, '0', 'ignorable'],
   backupdirname: [TEXT, 'backupdir', 'ignorable'],
   'cluster-announce-client-ipv4': [TEXT, '', 'ignorable'],
   'cluster-announce-client-ipv6': [TEXT, '', 'ignorable'],
-  'cluster-announce-client-port': [PORT, '0', 'ignorable'],
-  'cluster-announce-client-tls-port': [PORT, '0', 'ignorable'],
+  'cluster-announce-client-port': [PORT_RULE, '0', 'ignorable'],
+  'cluster-announce-client-tls-port': [PORT_RULE, '0', 'ignorable'],
   'cluster-announce-human-nodename': [TEXT, '', 'ignorable'],
-  'cluster-blacklist-ttl': [COUNT, '60', 'ignorable'],
+  'cluster-blacklist-ttl': [COUNT_RULE, '60', 'ignorable'],
   'cluster-bus-port-protected-mode': [BOOLEAN, 'no', 'ignorable'],
   'cluster-compatibility-sample-ratio': [integer(0, '100'), '0', 'ignorable'],
   'cluster-config-save-behavior': [oneOf('sync', 'best-effort'), 'sync', 'ignorable'],
   'cluster-databases': [integer(1, INT_MAX), '1', 'immutable', 'ignorable'],
   'cluster-manual-failover-timeout': [integer(1, INT_MAX), '5000', 'ignorable'],
   'cluster-slot-migration-handoff-max-lag-bytes': [memory(), '1048576', 'ignorable'],
-  'cluster-slot-migration-log-max-len': [COUNT, '1000', 'ignorable'],
-  'cluster-slot-migration-write-pause-timeout': [COUNT, '10000', 'ignorable'],
+  'cluster-slot-migration-log-max-len': [COUNT_RULE, '1000', 'ignorable'],
+  'cluster-slot-migration-write-pause-timeout': [COUNT_RULE, '10000', 'ignorable'],
   'cluster-slot-stats-enabled': [BOOLEAN, 'no', 'ignorable'],
-  'commandlog-large-reply-max-len': [COUNT, '128', 'ignorable'],
-  'commandlog-large-request-max-len': [COUNT, '128', 'ignorable'],
+  'commandlog-large-reply-max-len': [COUNT_RULE, '128', 'ignorable'],
+  'commandlog-large-request-max-len': [COUNT_RULE, '128', 'ignorable'],
   'commandlog-reply-larger-than': [integer(-1), '1048576', 'ignorable'],
   'commandlog-request-larger-than': [integer(-1), '1048576', 'ignorable'],
   'dual-channel-replication-enabled': [BOOLEAN, 'no', 'ignorable'],
   'extended-redis-compatibility': [BOOLEAN, 'no', 'ignorable'],
   'hash-seed': [TEXT, '', 'immutable', 'ignorable'],
   'gopher-enabled': [BOOLEAN, 'no', 'immutable', 'ignorable'],
-  'hash-max-template-entries': [COUNT, '0', 'ignorable'],
-  'hash-min-template-entries': [COUNT, '0', 'ignorable'],
-  'hash-rdb-load-max-template-entries': [COUNT, '0', 'ignorable'],
-  'hash-rdb-load-min-template-entries': [COUNT, '0', 'ignorable'],
-  'hash-rdb-load-template-disassembly-threshold': [COUNT, '0', 'ignorable'],
+  'hash-max-template-entries': [COUNT_RULE, '0', 'ignorable'],
+  'hash-min-template-entries': [COUNT_RULE, '0', 'ignorable'],
+  'hash-rdb-load-max-template-entries': [COUNT_RULE, '0', 'ignorable'],
+  'hash-rdb-load-min-template-entries': [COUNT_RULE, '0', 'ignorable'],
+  'hash-rdb-load-template-disassembly-threshold': [COUNT_RULE, '0', 'ignorable'],
   // Valkey defaults to yes, but tidelock defaults to no, because its log does contain client and user names. With this
   // default, a user who sets it to yes is warned that the setting is ignored.
   'hide-user-data-from-log': [BOOLEAN, 'no', 'ignorable'],
   'import-mode': [BOOLEAN, 'no'],
   'key-memory-histograms': [BOOLEAN, 'no', 'ignorable'],
   'lazyexpire-nested-arbitrary-keys': [BOOLEAN, 'yes', 'ignorable'],
-  'list-max-ziplist-entries': [COUNT, '512', 'ignorable'],
+  'list-max-ziplist-entries': [COUNT_RULE, '512', 'ignorable'],
   'list-max-ziplist-value': [memory(), '64', 'ignorable'],
   'locale-collate': [TEXT, '', 'ignorable'],
   'log-format': [oneOf('legacy', 'logfmt'), 'legacy', 'ignorable'],
@@ -86,13 +86,13 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'rdb-version-check': [oneOf('strict', 'relaxed'), 'strict', 'ignorable'],
   'rdma-bind': [TEXT, '', 'ignorable'],
   'rdma-completion-vector': [integer(-1, '1024'), '-1', 'immutable', 'ignorable'],
-  'rdma-port': [PORT, '0'],
+  'rdma-port': [PORT_RULE, '0'],
   'rdma-rx-size': [memory(65536, '16777216'), '1048576', 'immutable', 'ignorable'],
   'repl-mptcp': [BOOLEAN, 'no', 'immutable', 'ignorable'],
   'repl-rdb-channel': [BOOLEAN, 'no', 'ignorable'],
   'replica-full-sync-buffer-limit': [memory(), '0', 'ignorable'],
-  'set-max-listpack-entries': [COUNT, '128', 'ignorable'],
-  'set-max-listpack-value': [COUNT, '64', 'ignorable'],
+  'set-max-listpack-entries': [COUNT_RULE, '128', 'ignorable'],
+  'set-max-listpack-value': [COUNT_RULE, '64', 'ignorable'],
   'slot-migration-max-failover-repl-bytes': [memory(-1), '0', 'ignorable'],
   'slowlog-entry-max-argc': [integer(2, INT_MAX), '32', 'ignorable'],
   'slowlog-entry-max-string-len': [integer(1), '128', 'ignorable'],
@@ -108,7 +108,7 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
 
 const PARAMETERS: ReadonlyMap<string, Parameter> = new Map([
   ...Object.entries(ALIASES).map(([name, known]) => [name, findParameter(known) as Parameter] as const),
-  ...Object.entries(SETTINGS).map(([name, row]) => [name, fixedParameter(name, row)] as const),
+  ...Object.entries(NO_EFFECT_SETTINGS).map(([name, row]) => [name, fixedParameter(name, row)] as const),
 ]);
 
 /** Looks up a setting from a configuration file, whichever server the file was written for. */

@@ -23,7 +23,7 @@ export function parseOutputLimits(text: string, present: OutputLimits): OutputLi
   const limits = { ...present };
   for (let i = 0; i < words.length; i += 4) {
     const [name = '', hard = '', soft = '', seconds = ''] = words.slice(i, i + 4);
-    const limitedClass = classNamed(name);
+    const limitedClass = parseClientClass(name);
     if (limitedClass === undefined)
       return { problem: 'Invalid client class specified in buffer limit configuration.' };
     const hardBytes = parseMemory(hard);
@@ -45,7 +45,7 @@ export function formatOutputLimits(limits: OutputLimits): string {
     .join(' ');
 }
 
-function classNamed(name: string): ClientClass | undefined {
+function parseClientClass(name: string): ClientClass | undefined {
   const word = name.toLowerCase();
   if (word === 'replica') return 'slave';
   return word === 'normal' || word === 'slave' || word === 'pubsub' ? word : undefined;
@@ -57,24 +57,24 @@ export const NO_OUTPUT_LIMITS: OutputLimits = { normal: UNLIMITED, slave: UNLIMI
 
 /** Checks one client's output buffer against its limits, and tracks how long it has exceeded the soft limit. */
 export class OutputLimitMonitor {
-  #softSinceMs: number | undefined;
+  #softLimitExceededAtMs: number | undefined;
 
   /**
    * Returns how much longer the client may leave this much output unread: 0 to disconnect now, or undefined for no
    * limit.
    */
-  waitMs(
+  remainingGraceMs(
     unreadBytes: number,
     { hardBytes, softBytes, softSeconds }: OutputLimit,
     clock: Pick<World, 'monotonicMs'>,
   ): number | undefined {
     if (hardBytes !== 0 && unreadBytes > hardBytes) return 0;
     if (softBytes === 0 || unreadBytes <= softBytes) {
-      this.#softSinceMs = undefined;
+      this.#softLimitExceededAtMs = undefined;
       return undefined;
     }
     const nowMs = clock.monotonicMs();
-    this.#softSinceMs ??= nowMs;
-    return Math.max(0, this.#softSinceMs + softSeconds * 1000 + 1 - nowMs);
+    this.#softLimitExceededAtMs ??= nowMs;
+    return Math.max(0, this.#softLimitExceededAtMs + softSeconds * 1000 + 1 - nowMs);
   }
 }

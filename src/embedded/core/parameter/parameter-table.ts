@@ -3,16 +3,22 @@
  * newer versions added and removed. Only a few of the new parameters have an effect; the rest are fixed to their
  * defaults.
  */
-import type { Behaviour } from '../../compat/compat.ts';
-import { isSince, NEVER, type Release, releaseOf, type Since } from '../../compat/release.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
+import {
+  isReleaseInRange,
+  NEVER,
+  type Release,
+  releaseOf,
+  type SinceVersions,
+} from '../../compat/release.ts';
 import { REDIS_7_0_LETTERS, REDIS_8_8_LETTERS } from './keyspace-event.ts';
 import { LOG_LEVELS } from './log.ts';
 import { findSetting } from './other-server.ts';
 import { findParameter, type Parameter, parameterNames } from './parameter.ts';
-import { INT_MAX, integer, oneOf, type Rule, shutdownFlagsRule } from './parameter-type.ts';
-import { POLICIES } from './supported.ts';
+import { INT_MAX, integer, oneOf, shutdownFlagsRule, type ValueRule } from './parameter-type.ts';
+import { EVICTION_POLICIES } from './supported.ts';
 
-const ADDED: readonly (readonly [since: Since, names: string])[] = [
+const ADDED_PARAMETERS: readonly (readonly [since: SinceVersions, names: string])[] = [
   [
     ['8.0', '8.0'],
     'aof-rewrite-cpulist bgsave-cpulist bio-cpulist cluster-announce-human-nodename hide-user-data-from-log locale-collate max-new-connections-per-cycle max-new-tls-connections-per-cycle server-cpulist set-max-listpack-entries set-max-listpack-value',
@@ -33,23 +39,34 @@ const ADDED: readonly (readonly [since: Since, names: string])[] = [
 ];
 
 /** Parameters that CONFIG GET only returns when asked for by exact name. */
-const HIDDEN: typeof ADDED = [[['8.8', NEVER], 'lazyexpire-nested-arbitrary-keys']];
+const HIDDEN_PARAMETERS: typeof ADDED_PARAMETERS = [[['8.8', NEVER], 'lazyexpire-nested-arbitrary-keys']];
 
-const REMOVED: readonly (readonly [since: Since, names: string])[] = [
+const REMOVED_PARAMETERS: readonly (readonly [since: SinceVersions, names: string])[] = [
   [['8.0', '8.0'], 'aof-disable-auto-gc io-threads-do-reads'],
   [[NEVER, '8.0'], 'dynamic-hz'],
   [[NEVER, '9.0'], 'sanitize-dump-payload'],
 ];
 
 /** Parameters whose valid values changed in newer versions. */
-const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?: Parameter['change']])[] = [
+const CHANGED_RULES: readonly (readonly [
+  since: SinceVersions,
+  name: string,
+  rule: ValueRule,
+  change?: Parameter['mutability'],
+])[] = [
   [['7.0..<8.2', '7.2'], 'notify-keyspace-events', { kind: 'events', letters: REDIS_7_0_LETTERS }],
   [['8.8', NEVER], 'notify-keyspace-events', { kind: 'events', letters: REDIS_8_8_LETTERS }],
-  [['7.0..<8.6', '7.2'], 'maxmemory-policy', oneOf(...POLICIES)],
+  [['7.0..<8.6', '7.2'], 'maxmemory-policy', oneOf(...EVICTION_POLICIES)],
   [
     ['8.6', NEVER],
     'maxmemory-policy',
-    oneOf(...POLICIES.slice(0, 4), 'volatile-lrm', ...POLICIES.slice(4, 7), 'allkeys-lrm', 'noeviction'),
+    oneOf(
+      ...EVICTION_POLICIES.slice(0, 4),
+      'volatile-lrm',
+      ...EVICTION_POLICIES.slice(4, 7),
+      'allkeys-lrm',
+      'noeviction',
+    ),
   ],
   [['8.6', NEVER], 'tls-auth-clients-user', oneOf('CN', 'off')],
   [['8.4', NEVER], 'cluster-slot-stats-enabled', oneOf('no', 'yes', 'cpu', 'net', 'mem')],
@@ -64,13 +81,13 @@ const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?
 ];
 
 /** Valkey's defaults for parameters that can't be changed in tidelock, where they differ from Redis's defaults. */
-const VALKEY_VALUES: Readonly<Record<string, string>> = {
+const VALKEY_FIXED_VALUES: Readonly<Record<string, string>> = {
   'hide-user-data-from-log': 'yes',
   'syslog-ident': 'valkey',
 };
 
 /** Newer parameters that the default engine has too. CONFIG GET only returns them there if they are named exactly. */
-const NEWER_IN_DEFAULT_ENGINE: Readonly<Record<string, Rule>> = {
+const NEWER_IN_DEFAULT_ENGINE: Readonly<Record<string, ValueRule>> = {
   'slowlog-entry-max-argc': integer(2, INT_MAX),
   'slowlog-entry-max-string-len': integer(1),
   'stream-idmp-duration': integer(1, '86400'),
@@ -78,7 +95,7 @@ const NEWER_IN_DEFAULT_ENGINE: Readonly<Record<string, Rule>> = {
 };
 
 /** The parameters added after Redis 7.0 that have an effect in tidelock. */
-const NEWER_IMPLEMENTED: Readonly<Record<string, Rule>> = {
+const NEWER_IMPLEMENTED: Readonly<Record<string, ValueRule>> = {
   ...NEWER_IN_DEFAULT_ENGINE,
   'commandlog-large-reply-max-len': integer(),
   'commandlog-large-request-max-len': integer(),
@@ -88,39 +105,44 @@ const NEWER_IMPLEMENTED: Readonly<Record<string, Rule>> = {
   'set-max-listpack-value': integer(),
 };
 
-function findAdded(name: string): Parameter | undefined {
+function findAddedParameter(name: string): Parameter | undefined {
   const rule = NEWER_IMPLEMENTED[name];
-  return rule === undefined ? findSetting(name) : { name, rule, change: 'always' };
+  return rule === undefined ? findSetting(name) : { name, rule, mutability: 'always' };
 }
 
 /** Looks up a parameter of the imitated server by name or alias, ignoring case. */
 export function findParameterOf(
-  { compat }: { readonly compat: Behaviour },
+  { compat }: { readonly compat: ServerBehaviour },
   name: string,
 ): Parameter | undefined {
   const word = name.toLowerCase();
   const { release } = compat;
   if (release === undefined)
-    return Object.hasOwn(NEWER_IN_DEFAULT_ENGINE, word) ? findAdded(word) : findParameter(name);
-  if (isListed(REMOVED, release, word)) return undefined;
+    return Object.hasOwn(NEWER_IN_DEFAULT_ENGINE, word) ? findAddedParameter(word) : findParameter(name);
+  if (isListed(REMOVED_PARAMETERS, release, word)) return undefined;
   const found =
-    findParameter(name) ?? (isListed([...ADDED, ...HIDDEN], release, word) ? findAdded(word) : undefined);
+    findParameter(name) ??
+    (isListed([...ADDED_PARAMETERS, ...HIDDEN_PARAMETERS], release, word)
+      ? findAddedParameter(word)
+      : undefined);
   if (found === undefined) return undefined;
-  const [, , rule = found.rule, change = found.change] =
-    RULES.find(([since, of]) => of === word && isSince(release, since)) ?? [];
+  const [, , rule = found.rule, mutability = found.mutability] =
+    CHANGED_RULES.find(([since, of]) => of === word && isReleaseInRange(release, since)) ?? [];
   const fixedValue =
-    compat.product === 'valkey' ? (VALKEY_VALUES[word] ?? found.fixedValue) : found.fixedValue;
-  return { ...found, rule, change, ...(fixedValue !== undefined && { fixedValue }) };
+    compat.product === 'valkey' ? (VALKEY_FIXED_VALUES[word] ?? found.fixedValue) : found.fixedValue;
+  return { ...found, rule, mutability, ...(fixedValue !== undefined && { fixedValue }) };
 }
 
 /** Every name that CONFIG GET knows, aliases included. */
-export function parameterNamesOf({ compat }: { readonly compat: Behaviour }): readonly string[] {
+export function parameterNamesOf({ compat }: { readonly compat: ServerBehaviour }): readonly string[] {
   if (compat.server === 'redis-7.0') return parameterNames();
   const release = releaseOf(compat);
-  const added = ADDED.flatMap(([since, names]) => (isSince(release, since) ? names.split(' ') : []));
-  return [...parameterNames().filter((name) => !isListed(REMOVED, release, name)), ...added];
+  const added = ADDED_PARAMETERS.flatMap(([since, names]) =>
+    isReleaseInRange(release, since) ? names.split(' ') : [],
+  );
+  return [...parameterNames().filter((name) => !isListed(REMOVED_PARAMETERS, release, name)), ...added];
 }
 
-function isListed(rows: typeof ADDED, release: Release, name: string): boolean {
-  return rows.some(([since, names]) => isSince(release, since) && names.split(' ').includes(name));
+function isListed(rows: typeof ADDED_PARAMETERS, release: Release, name: string): boolean {
+  return rows.some(([since, names]) => isReleaseInRange(release, since) && names.split(' ').includes(name));
 }

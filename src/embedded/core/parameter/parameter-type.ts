@@ -6,16 +6,16 @@ import { parseSavePoints } from './save-point.ts';
 
 export type Value = string | number | boolean;
 
-export type Rule =
+export type ValueRule =
   | { readonly kind: 'integer' | 'memory' | 'octal'; readonly min: number; readonly max: string }
   /** `newer` lists what the default engine accepts in addition to Redis 7.0, but doesn't mention in its errors. */
   | {
       readonly kind: 'enum' | 'shutdown';
-      readonly words: readonly string[];
+      readonly choices: readonly string[];
       readonly newer?: readonly string[];
     }
   | { readonly kind: 'events'; readonly letters: string; readonly newer?: string }
-  | { readonly kind: 'file name'; readonly of: string }
+  | { readonly kind: 'file name'; readonly parameterName: string }
   | {
       readonly kind:
         | 'boolean'
@@ -29,21 +29,21 @@ export type Rule =
     };
 
 /** A parsed value, or the reason why parsing failed. */
-export type Parsed = { readonly value: Value } | { readonly problem: string };
+export type ParseResult = { readonly value: Value } | { readonly problem: string };
 
 const LONG_MAX = '9223372036854775807';
 export const INT_MAX = '2147483647';
 
 const MAX_ADDRESSES = 16;
 
-export const BOOLEAN: Rule = { kind: 'boolean' };
-export const TEXT: Rule = { kind: 'text' };
-export const integer = (min = 0, max = LONG_MAX): Rule => ({ kind: 'integer', min, max });
-export const memory = (min = 0, max = LONG_MAX): Rule => ({ kind: 'memory', min, max });
-export const fileName = (of: string): Rule => ({ kind: 'file name', of });
-export const oneOf = (...words: readonly string[]): Rule => ({ kind: 'enum', words });
+export const BOOLEAN: ValueRule = { kind: 'boolean' };
+export const TEXT: ValueRule = { kind: 'text' };
+export const integer = (min = 0, max = LONG_MAX): ValueRule => ({ kind: 'integer', min, max });
+export const memory = (min = 0, max = LONG_MAX): ValueRule => ({ kind: 'memory', min, max });
+export const fileName = (parameterName: string): ValueRule => ({ kind: 'file name', parameterName });
+export const oneOf = (...choices: readonly string[]): ValueRule => ({ kind: 'enum', choices });
 
-export function parseValue(rule: Rule, text: string): Parsed {
+export function parseValue(rule: ValueRule, text: string): ParseResult {
   switch (rule.kind) {
     case 'text':
       return { value: text };
@@ -52,7 +52,7 @@ export function parseValue(rule: Rule, text: string): Parsed {
         ? { problem: 'Too many bind addresses specified.' }
         : { value: text };
     case 'file name':
-      return parseFileName(rule.of, text);
+      return parseFileName(rule.parameterName, text);
     case 'host name':
       return parseHostName(text);
     case 'boolean':
@@ -81,11 +81,11 @@ export function parseValue(rule: Rule, text: string): Parsed {
     case 'enum':
       return rule.newer?.includes(text.toLowerCase())
         ? { value: text.toLowerCase() }
-        : parseEnum(rule.words, text);
+        : parseEnum(rule.choices, text);
     case 'save':
       return parseSavePoints(text) === undefined ? { problem: 'Invalid save parameters' } : { value: text };
     case 'shutdown':
-      return parseShutdown(rule.words, text);
+      return parseShutdown(rule.choices, text);
     case 'percentiles':
       return parsePercentiles(text);
     case 'output limits': {
@@ -99,7 +99,7 @@ export function parseValue(rule: Rule, text: string): Parsed {
   }
 }
 
-function parseFileName(parameter: string, text: string): Parsed {
+function parseFileName(parameter: string, text: string): ParseResult {
   if (text === '') return { problem: `${parameter} can't be empty` };
   const [noun] = /(file|dir)name$/.exec(parameter) ?? [];
   return /[/\\]|^\.\.?$/.test(text)
@@ -107,17 +107,17 @@ function parseFileName(parameter: string, text: string): Parsed {
     : { value: text };
 }
 
-const HOST_NAME_LENGTH = 256;
+const MAX_HOST_NAME_LENGTH = 256;
 
-function parseHostName(text: string): Parsed {
-  if (text.length >= HOST_NAME_LENGTH)
-    return { problem: `Hostnames must be less than ${HOST_NAME_LENGTH} characters` };
+function parseHostName(text: string): ParseResult {
+  if (text.length >= MAX_HOST_NAME_LENGTH)
+    return { problem: `Hostnames must be less than ${MAX_HOST_NAME_LENGTH} characters` };
   return /^[\dA-Za-z.-]*$/.test(text)
     ? { value: text }
     : { problem: 'Hostnames may only contain alphanumeric characters, hyphens or dots' };
 }
 
-function parseBoolean(text: string): Parsed {
+function parseBoolean(text: string): ParseResult {
   if (/^yes$/i.test(text)) return { value: true };
   if (/^no$/i.test(text)) return { value: false };
   return { problem: "argument must be 'yes' or 'no'" };
@@ -127,14 +127,14 @@ function checkNumber(
   { min, max }: { readonly min: number; readonly max: string },
   value: number | undefined,
   problem: string,
-): Parsed {
+): ParseResult {
   if (value === undefined) return { problem };
   if (value < min || value > Number(max))
     return { problem: `argument must be between ${min} and ${max} inclusive` };
   return { value };
 }
 
-function parseSizeOrPercent(text: string): Parsed {
+function parseSizeOrPercent(text: string): ParseResult {
   const percent = /^(\d+)%$/.exec(text)?.[1];
   if (percent !== undefined)
     return Number(percent) <= 100
@@ -144,7 +144,7 @@ function parseSizeOrPercent(text: string): Parsed {
   return value === undefined ? { problem: 'argument must be a memory or percent value' } : { value };
 }
 
-function parsePercentiles(text: string): Parsed {
+function parsePercentiles(text: string): ParseResult {
   const values = text
     .split(' ')
     .filter((word) => word !== '')
@@ -157,13 +157,13 @@ function parsePercentiles(text: string): Parsed {
 
 /**
  * The rule for `shutdown-on-sigint` and `shutdown-on-sigterm`, whose value is `default` or a list of flags. CONFIG GET
- * lists the flags in the order of `words`.
+ * lists the flags in the order of `choices`.
  */
-export function shutdownFlagsRule(...further: readonly string[]): Rule {
-  return { kind: 'shutdown', words: ['default', 'save', 'nosave', 'now', 'force', ...further] };
+export function shutdownFlagsRule(...further: readonly string[]): ValueRule {
+  return { kind: 'shutdown', choices: ['default', 'save', 'nosave', 'now', 'force', ...further] };
 }
 
-function parseShutdown(known: readonly string[], text: string): Parsed {
+function parseShutdown(known: readonly string[], text: string): ParseResult {
   const given = text.toLowerCase().split(' ');
   for (const word of given) {
     const parsed = parseEnum(known, word);
@@ -175,7 +175,7 @@ function parseShutdown(known: readonly string[], text: string): Parsed {
   return { value: words.join(' ') || 'default' };
 }
 
-function parseEnum(words: readonly string[], text: string): Parsed {
+function parseEnum(words: readonly string[], text: string): ParseResult {
   const word = words.find((each) => each.toLowerCase() === text.toLowerCase());
   return word === undefined
     ? { problem: `argument(s) must be one of the following: ${words.join(', ')}` }

@@ -4,16 +4,16 @@
  */
 
 import type { Config } from './config.ts';
-import { FIXED, type FixedParameter } from './fixed.ts';
-import { CHANNELS, formatEventClasses, parseEventClasses } from './keyspace-event.ts';
-import { type Parsed, parseValue, type Rule, type Value } from './parameter-type.ts';
-import { STORED } from './stored.ts';
-import { SUPPORTED, type SupportedParameter } from './supported.ts';
+import { FIXED_PARAMETERS, type FixedParameter } from './fixed.ts';
+import { CHANNEL_MASK, formatEventClasses, parseEventClasses } from './keyspace-event.ts';
+import { type ParseResult, parseValue, type Value, type ValueRule } from './parameter-type.ts';
+import { STORED_PARAMETERS } from './stored.ts';
+import { SUPPORTED_PARAMETERS, type SupportedParameter } from './supported.ts';
 
 export interface Parameter {
   readonly name: string;
-  readonly rule: Rule;
-  readonly change: SupportedParameter['change'] | 'always';
+  readonly rule: ValueRule;
+  readonly mutability: SupportedParameter['mutability'] | 'always';
   readonly isProtected?: boolean;
   /** The only allowed value, for a parameter that isn't a field of Config. */
   readonly fixedValue?: string;
@@ -22,7 +22,7 @@ export interface Parameter {
   /**
    * The default value as a string, for a parameter that has no field in Config until it is first set (see stored.ts).
    */
-  readonly initial?: string;
+  readonly defaultValue?: string;
 }
 
 /** Old parameter names that Redis still accepts. */
@@ -48,25 +48,26 @@ const ALIASES: Readonly<Record<string, string>> = {
   'zset-max-ziplist-value': 'zset-max-listpack-value',
 };
 
-const PARAMETERS: ReadonlyMap<string, Parameter> = byName();
+const PARAMETERS: ReadonlyMap<string, Parameter> = indexParametersByName();
 
-function byName(): Map<string, Parameter> {
+function indexParametersByName(): Map<string, Parameter> {
   const found = new Map<string, Parameter>();
-  for (const [name, row] of Object.entries(SUPPORTED)) found.set(name, { name, change: 'always', ...row });
-  for (const [name, row] of Object.entries(FIXED)) found.set(name, fixedParameter(name, row));
-  for (const [name, [rule, initial, change = 'always']] of Object.entries(STORED))
-    found.set(name, { name, rule, change, initial });
+  for (const [name, row] of Object.entries(SUPPORTED_PARAMETERS))
+    found.set(name, { name, mutability: 'always', ...row });
+  for (const [name, row] of Object.entries(FIXED_PARAMETERS)) found.set(name, fixedParameter(name, row));
+  for (const [name, [rule, defaultValue, mutability = 'always']] of Object.entries(STORED_PARAMETERS))
+    found.set(name, { name, rule, mutability, defaultValue });
   for (const [alias, name] of Object.entries(ALIASES)) found.set(alias, found.get(name) as Parameter);
   return found;
 }
 
 export function fixedParameter(name: string, [rule, fixedValue, ...marks]: FixedParameter): Parameter {
-  const change = marks.includes('immutable') ? 'immutable' : 'never';
-  return { name, rule, change, fixedValue, isIgnorable: marks.includes('ignorable') };
+  const mutability = marks.includes('immutable') ? 'immutable' : 'never';
+  return { name, rule, mutability, fixedValue, isIgnorable: marks.includes('ignorable') };
 }
 
 /** Parameters that CONFIG GET only returns when asked for by exact name, not by pattern. */
-const HIDDEN: ReadonlySet<string> = new Set([
+const HIDDEN_PARAMETERS: ReadonlySet<string> = new Set([
   'key-load-delay',
   'loading-process-events-interval-bytes',
   'rdb-key-save-delay',
@@ -75,7 +76,9 @@ const HIDDEN: ReadonlySet<string> = new Set([
   'watchdog-period',
 ]);
 
-const VISIBLE_NAMES: readonly string[] = [...PARAMETERS.keys()].filter((name) => !HIDDEN.has(name));
+const VISIBLE_NAMES: readonly string[] = [...PARAMETERS.keys()].filter(
+  (name) => !HIDDEN_PARAMETERS.has(name),
+);
 
 /** Returns all names that a CONFIG GET pattern can match, including aliases. */
 export function parameterNames(): readonly string[] {
@@ -88,9 +91,9 @@ export function findParameter(name: string): Parameter | undefined {
 }
 
 /** Formats a parameter's current value for CONFIG GET. */
-export function formatParameter(config: Config, { name, rule, fixedValue, initial }: Parameter): string {
+export function formatParameter(config: Config, { name, rule, fixedValue, defaultValue }: Parameter): string {
   if (fixedValue !== undefined) return fixedValue;
-  const value = (config as unknown as Readonly<Record<string, Value>>)[name] ?? initial ?? '';
+  const value = (config as unknown as Readonly<Record<string, Value>>)[name] ?? defaultValue ?? '';
   return rule.kind === 'events'
     ? formatEventClasses(parseEventClasses(String(value)) ?? 0, rule.letters)
     : formatValue(value);
@@ -111,29 +114,30 @@ function formatValue(value: Value): string {
  * Otherwise returns undefined.
  */
 export function immutabilityError(
-  { change, isProtected = false }: Parameter,
+  { mutability, isProtected = false }: Parameter,
   mayChangeProtected: boolean,
 ): string | undefined {
-  if (change === 'immutable') return "can't set immutable config";
+  if (mutability === 'immutable') return "can't set immutable config";
   return isProtected && !mayChangeProtected ? "can't set protected config" : undefined;
 }
 
 /** Parses a value, and checks that the parameter may be set to it, either at startup (`atStart`) or at runtime. */
-export function readParameter(
+export function parseParameterValue(
   config: Config,
   parameter: Parameter,
   { text, atStart }: { readonly text: string; readonly atStart: boolean },
-): Parsed {
+): ParseResult {
   const parsed = parseValue(parameter.rule, text);
   if ('problem' in parsed) return parsed;
   const isFree = atStart
-    ? parameter.isIgnorable === true || (parameter.fixedValue === undefined && parameter.change !== 'never')
-    : parameter.change === 'always';
+    ? parameter.isIgnorable === true ||
+      (parameter.fixedValue === undefined && parameter.mutability !== 'never')
+    : parameter.mutability === 'always';
   const present = formatParameter(config, parameter);
   if (isFree || formatValue(parsed.value) === present) return parsed;
   return {
     problem:
-      parameter.change === 'start'
+      parameter.mutability === 'start'
         ? 'this parameter can only be set at startup'
         : `only the value '${present}' is supported`,
   };
@@ -148,7 +152,8 @@ export function isIgnored({ rule, fixedValue, isIgnorable }: Parameter, text: st
 const MIN_BACKLOG_BYTES = 16 * 1024;
 
 /** The parameters that MemoryLimits depends on. */
-const MEMORY_LIMIT_PARAMETERS = /^(maxmemory|maxmemory-policy|maxmemory-clients|client-output-buffer-limit)$/;
+const MEMORY_LIMIT_PARAMETER_PATTERN =
+  /^(maxmemory|maxmemory-policy|maxmemory-clients|client-output-buffer-limit)$/;
 
 /** The parts of the engine that must be notified when a parameter changes. */
 export interface ConfiguredEngine {
@@ -177,12 +182,12 @@ export function applyParameter(
   (name === 'min-replicas-to-write' ? replication.get() : replication.used)?.configured();
   if (/^(slowlog|commandlog|latency)-/.test(name)) engine.observer.refresh();
   if (name === 'tracking-table-max-keys') engine.tracking.limit();
-  if (MEMORY_LIMIT_PARAMETERS.test(name)) engine.limits.follow();
+  if (MEMORY_LIMIT_PARAMETER_PATTERN.test(name)) engine.limits.follow();
   if (name.startsWith('cluster-announce-')) engine.cluster?.configured();
   if (name === 'requirepass') engine.users.requirePassword(config.requirepass);
   if (name !== 'notify-keyspace-events') return;
   const mask = parseEventClasses(config['notify-keyspace-events']) ?? 0;
-  engine.keyspace.eventMask = (mask & CHANNELS) === 0 ? 0 : mask;
+  engine.keyspace.eventMask = (mask & CHANNEL_MASK) === 0 ? 0 : mask;
 }
 
 /** As in Redis, a few parameters clamp out-of-range values instead of rejecting them. */

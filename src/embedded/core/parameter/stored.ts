@@ -9,9 +9,9 @@ import {
   integer,
   memory,
   oneOf,
-  type Rule,
   shutdownFlagsRule,
   TEXT,
+  type ValueRule,
 } from './parameter-type.ts';
 import type { SupportedParameter } from './supported.ts';
 
@@ -19,18 +19,18 @@ import type { SupportedParameter } from './supported.ts';
  * Describes a configuration parameter: its validation rule, its default value as a string, and any restriction on when
  * the parameter can be changed.
  */
-type StoredParameter = readonly [rule: Rule, initial: string, change?: SupportedParameter['change']];
+type StoredParameter = readonly [rule: ValueRule, initial: string, change?: SupportedParameter['mutability']];
 
-const PORT = integer(0, '65535');
-const CPUS: StoredParameter = [TEXT, '', 'immutable'];
-const FILE: StoredParameter = [TEXT, '', 'immutable'];
+const PORT_RULE = integer(0, '65535');
+const CPU_LIST_PARAMETER: StoredParameter = [TEXT, '', 'immutable'];
+const FILE_PARAMETER: StoredParameter = [TEXT, '', 'immutable'];
 /**
  * A TLS setting with a string value. Each new connection to a master uses the current value, whereas the TLS port uses
  * the value that it had when it started listening.
  */
-const TLS_TEXT: StoredParameter = [TEXT, ''];
+const TLS_STRING_PARAMETER: StoredParameter = [TEXT, ''];
 
-export const STORED: Readonly<Record<string, StoredParameter>> = {
+export const STORED_PARAMETERS: Readonly<Record<string, StoredParameter>> = {
   'active-defrag-cycle-max': [integer(1, '99'), '25'],
   'active-defrag-cycle-min': [integer(1, '99'), '1'],
   'active-defrag-ignore-bytes': [memory(1), '104857600'],
@@ -39,11 +39,11 @@ export const STORED: Readonly<Record<string, StoredParameter>> = {
   'active-defrag-threshold-upper': [integer(0, '1000'), '100'],
   'always-show-logo': [BOOLEAN, 'no', 'immutable'],
   'aof-rewrite-incremental-fsync': [BOOLEAN, 'yes'],
-  aof_rewrite_cpulist: CPUS,
-  bgsave_cpulist: CPUS,
-  bio_cpulist: CPUS,
-  server_cpulist: CPUS,
-  'cluster-announce-tls-port': [PORT, '0'],
+  aof_rewrite_cpulist: CPU_LIST_PARAMETER,
+  bgsave_cpulist: CPU_LIST_PARAMETER,
+  bio_cpulist: CPU_LIST_PARAMETER,
+  server_cpulist: CPU_LIST_PARAMETER,
+  'cluster-announce-tls-port': [PORT_RULE, '0'],
   'cluster-config-file': [TEXT, 'nodes.conf', 'immutable'],
   'cluster-link-sendbuf-limit': [memory(), '0'],
   'crash-log-enabled': [BOOLEAN, 'yes'],
@@ -70,21 +70,21 @@ export const STORED: Readonly<Record<string, StoredParameter>> = {
   'rdb-save-incremental-fsync': [BOOLEAN, 'yes'],
   'set-proc-title': [BOOLEAN, 'yes', 'immutable'],
   // The following parameters are handled by the code that starts the server.
-  aclfile: FILE,
+  aclfile: FILE_PARAMETER,
   daemonize: [BOOLEAN, 'no', 'immutable'],
-  logfile: FILE,
-  pidfile: FILE,
+  logfile: FILE_PARAMETER,
+  pidfile: FILE_PARAMETER,
   'shutdown-on-sigint': [shutdownFlagsRule(), 'default'],
   'shutdown-on-sigterm': [shutdownFlagsRule(), 'default'],
   supervised: [oneOf('upstart', 'systemd', 'auto', 'no'), 'no', 'immutable'],
   'tls-auth-clients': [oneOf('no', 'yes', 'optional'), 'yes'],
-  'tls-ca-cert-dir': TLS_TEXT,
-  'tls-ciphers': TLS_TEXT,
-  'tls-ciphersuites': TLS_TEXT,
-  'tls-dh-params-file': TLS_TEXT,
-  'tls-key-file-pass': TLS_TEXT,
+  'tls-ca-cert-dir': TLS_STRING_PARAMETER,
+  'tls-ciphers': TLS_STRING_PARAMETER,
+  'tls-ciphersuites': TLS_STRING_PARAMETER,
+  'tls-dh-params-file': TLS_STRING_PARAMETER,
+  'tls-key-file-pass': TLS_STRING_PARAMETER,
   'tls-prefer-server-ciphers': [BOOLEAN, 'no'],
-  'tls-protocols': TLS_TEXT,
+  'tls-protocols': TLS_STRING_PARAMETER,
   'tls-session-cache-size': [integer(0, INT_MAX), '20480'],
   'tls-session-cache-timeout': [integer(0, INT_MAX), '300'],
   'tls-session-caching': [BOOLEAN, 'yes'],

@@ -4,10 +4,19 @@
  */
 import type { Config } from './config.ts';
 import { REDIS_7_0_LETTERS, REDIS_8_8_LETTERS } from './keyspace-event.ts';
-import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } from './parameter-type.ts';
+import {
+  BOOLEAN,
+  fileName,
+  INT_MAX,
+  integer,
+  memory,
+  oneOf,
+  TEXT,
+  type ValueRule,
+} from './parameter-type.ts';
 
 export interface SupportedParameter {
-  readonly rule: Rule;
+  readonly rule: ValueRule;
   /**
    * Restricts when the parameter can be changed:
    * - `immutable`: it can only be set at startup, and CONFIG SET rejects it.
@@ -15,15 +24,19 @@ export interface SupportedParameter {
    *   current value.
    * - `never`: only the current value is accepted, even at startup.
    */
-  readonly change?: 'immutable' | 'start' | 'never';
+  readonly mutability?: 'immutable' | 'start' | 'never';
   /** Whether only the clients allowed by `enable-protected-configs` may change it. */
   readonly isProtected?: boolean;
 }
 
 const ACCESS_LEVEL = oneOf('no', 'yes', 'local');
-const EVENTS: Rule = { kind: 'events', letters: REDIS_7_0_LETTERS, newer: REDIS_8_8_LETTERS };
+const KEYSPACE_EVENTS_RULE: ValueRule = {
+  kind: 'events',
+  letters: REDIS_7_0_LETTERS,
+  newer: REDIS_8_8_LETTERS,
+};
 /** The eviction policies of Redis 7.0. */
-export const POLICIES = [
+export const EVICTION_POLICIES = [
   'volatile-lru',
   'volatile-lfu',
   'volatile-random',
@@ -42,7 +55,9 @@ type NewerParameter =
   | `slowlog-entry-${string}`
   | `stream-idmp-${string}`;
 
-export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, SupportedParameter>> = {
+export const SUPPORTED_PARAMETERS: Readonly<
+  Record<Exclude<keyof Config, NewerParameter>, SupportedParameter>
+> = {
   'hash-max-listpack-entries': { rule: integer() },
   'hash-max-listpack-value': { rule: memory() },
   'list-max-listpack-size': { rule: integer(-2147483648, INT_MAX) },
@@ -55,7 +70,7 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   'proto-max-bulk-len': { rule: memory(MIB) },
   'client-query-buffer-limit': { rule: memory(MIB) },
   'busy-reply-threshold': { rule: integer() },
-  'notify-keyspace-events': { rule: EVENTS },
+  'notify-keyspace-events': { rule: KEYSPACE_EVENTS_RULE },
   requirepass: { rule: TEXT },
   'acllog-max-len': { rule: integer() },
   'acl-pubsub-default': { rule: oneOf('allchannels', 'resetchannels') },
@@ -63,16 +78,16 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   maxclients: { rule: integer(1, '4294967295') },
   timeout: { rule: integer(0, INT_MAX) },
   'tcp-keepalive': { rule: integer(0, INT_MAX) },
-  'tcp-backlog': { rule: integer(0, INT_MAX), change: 'immutable' },
-  port: { rule: integer(0, '65535'), change: 'start' },
-  bind: { rule: { kind: 'addresses' }, change: 'start' },
-  unixsocket: { rule: TEXT, change: 'immutable' },
-  unixsocketperm: { rule: { kind: 'octal', min: 0, max: '777' }, change: 'immutable' },
-  databases: { rule: integer(1, INT_MAX), change: 'immutable' },
-  'enable-debug-command': { rule: ACCESS_LEVEL, change: 'immutable' },
-  'enable-protected-configs': { rule: ACCESS_LEVEL, change: 'immutable' },
+  'tcp-backlog': { rule: integer(0, INT_MAX), mutability: 'immutable' },
+  port: { rule: integer(0, '65535'), mutability: 'start' },
+  bind: { rule: { kind: 'addresses' }, mutability: 'start' },
+  unixsocket: { rule: TEXT, mutability: 'immutable' },
+  unixsocketperm: { rule: { kind: 'octal', min: 0, max: '777' }, mutability: 'immutable' },
+  databases: { rule: integer(1, INT_MAX), mutability: 'immutable' },
+  'enable-debug-command': { rule: ACCESS_LEVEL, mutability: 'immutable' },
+  'enable-protected-configs': { rule: ACCESS_LEVEL, mutability: 'immutable' },
   hz: { rule: integer(0, INT_MAX) },
-  'cluster-enabled': { rule: BOOLEAN, change: 'immutable' },
+  'cluster-enabled': { rule: BOOLEAN, mutability: 'immutable' },
   'cluster-node-timeout': { rule: integer(0) },
   'cluster-announce-hostname': { rule: { kind: 'host name' } },
   'cluster-announce-ip': { rule: TEXT },
@@ -94,7 +109,9 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   'latency-tracking': { rule: BOOLEAN },
   'latency-tracking-info-percentiles': { rule: { kind: 'percentiles' } },
   maxmemory: { rule: memory() },
-  'maxmemory-policy': { rule: { kind: 'enum', words: POLICIES, newer: ['volatile-lrm', 'allkeys-lrm'] } },
+  'maxmemory-policy': {
+    rule: { kind: 'enum', choices: EVICTION_POLICIES, newer: ['volatile-lrm', 'allkeys-lrm'] },
+  },
   'maxmemory-samples': { rule: integer(1, INT_MAX) },
   'maxmemory-eviction-tenacity': { rule: integer(0, '100') },
   'maxmemory-clients': { rule: { kind: 'memory or percent' } },
@@ -107,8 +124,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   'lazyfree-lazy-expire': { rule: BOOLEAN },
   // An in-memory engine has no directory for an AOF, so the persistence layer refuses to enable `appendonly` on it.
   appendonly: { rule: BOOLEAN },
-  appenddirname: { rule: fileName('appenddirname'), change: 'immutable' },
-  appendfilename: { rule: fileName('appendfilename'), change: 'immutable' },
+  appenddirname: { rule: fileName('appenddirname'), mutability: 'immutable' },
+  appendfilename: { rule: fileName('appendfilename'), mutability: 'immutable' },
   appendfsync: { rule: oneOf('everysec', 'always', 'no') },
   'auto-aof-rewrite-percentage': { rule: integer(0, INT_MAX) },
   'auto-aof-rewrite-min-size': { rule: memory() },
@@ -118,10 +135,10 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   'aof-use-rdb-preamble': { rule: BOOLEAN },
   'no-appendfsync-on-rewrite': { rule: BOOLEAN },
   save: { rule: { kind: 'save' } },
-  dir: { rule: TEXT, change: 'start', isProtected: true },
+  dir: { rule: TEXT, mutability: 'start', isProtected: true },
   dbfilename: { rule: fileName('dbfilename'), isProtected: true },
   rdbcompression: { rule: BOOLEAN },
-  rdbchecksum: { rule: BOOLEAN, change: 'immutable' },
+  rdbchecksum: { rule: BOOLEAN, mutability: 'immutable' },
   'stop-writes-on-bgsave-error': { rule: BOOLEAN },
   'min-replicas-to-write': { rule: integer(0, INT_MAX) },
   'shutdown-timeout': { rule: integer(0, INT_MAX) },
@@ -130,14 +147,14 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, NewerParameter>, S
   'repl-backlog-ttl': { rule: integer() },
   'repl-ping-replica-period': { rule: integer(1, INT_MAX) },
   'repl-timeout': { rule: integer(1, INT_MAX) },
-  replicaof: { rule: TEXT, change: 'immutable' },
+  replicaof: { rule: TEXT, mutability: 'immutable' },
   masterauth: { rule: TEXT },
   masteruser: { rule: TEXT },
   'tls-replication': { rule: BOOLEAN },
-  'tls-port': { rule: integer(0, '65535'), change: 'start' },
-  'tls-ca-cert-file': { rule: TEXT, change: 'start' },
-  'tls-cert-file': { rule: TEXT, change: 'start' },
-  'tls-key-file': { rule: TEXT, change: 'start' },
+  'tls-port': { rule: integer(0, '65535'), mutability: 'start' },
+  'tls-ca-cert-file': { rule: TEXT, mutability: 'start' },
+  'tls-cert-file': { rule: TEXT, mutability: 'start' },
+  'tls-key-file': { rule: TEXT, mutability: 'start' },
   'tls-client-cert-file': { rule: TEXT },
   'tls-client-key-file': { rule: TEXT },
   'tls-client-key-file-pass': { rule: TEXT },

@@ -46,7 +46,7 @@ export interface FunctionInfo {
 }
 
 /** Looks up a function by name, like FCALL, and returns its flags and its library's source. */
-export function functionNamed(
+export function findFunction(
   runner: FunctionRunner | undefined,
   name: ByteString,
 ): { readonly source: ByteString; readonly flags: readonly string[] } | undefined {

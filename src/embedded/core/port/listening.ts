@@ -7,10 +7,10 @@ export type PortName = 'port' | 'tls-port';
  * Switches to listening on `port` at `hosts`, or stops listening if `port` is 0. Existing connections stay open. On
  * failure, the server keeps its old port, logs the reason, and resolves to the error message for CONFIG SET.
  */
-export type MovePort = (port: number, hosts: readonly string[]) => Promise<string | undefined>;
+export type RebindPort = (port: number, hosts: readonly string[]) => Promise<string | undefined>;
 
 /** The ports that can be changed at runtime. */
-export type Listening = Partial<Record<PortName, MovePort>>;
+export type PortRebinders = Partial<Record<PortName, RebindPort>>;
 
 export const CANNOT_LISTEN = 'Unable to listen on this port. Check server logs.';
 export const TLS_UPDATE_FAILED = 'Unable to update TLS configuration. Check server logs.';

@@ -34,7 +34,7 @@ export interface SlotIndex {
   ): { readonly keys: readonly ByteString[]; readonly next?: number };
 }
 
-export interface Membership {
+export interface ClusterMembership {
   readonly slotKeys: SlotIndex;
   /** Whether this node stores the keys of a slot, as a master or as a replica. */
   hasKeysOf(slot: number): boolean;

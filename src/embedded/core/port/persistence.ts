@@ -32,7 +32,7 @@ export interface Persistence {
    * `begin` is called.
    * @throws any error thrown by `take`
    */
-  transfer(transfer: Transfer): Promise<void>;
+  transfer(transfer: SnapshotTransfer): Promise<void>;
   /** Saves and reloads the dataset (DEBUG RELOAD). @throws ErrorReply, in which case the data is unchanged */
   reload(options: ReloadOptions): void;
   /** Reloads the dataset from the AOF (DEBUG LOADAOF). @throws ErrorReply, in which case the data is unchanged */
@@ -50,7 +50,7 @@ export interface Persistence {
   facts(): PersistenceInfo;
 }
 
-export interface Transfer {
+export interface SnapshotTransfer {
   readonly begin: () => void;
   readonly take: (chunk: Buffer) => Promise<void>;
   /** The Valkey version of the receiver, or undefined if the receiver is Redis. */

@@ -2,7 +2,7 @@
  * Builds the replication ID, offset and backlog fields of INFO replication. They are needed even for an engine that has
  * never used replication.
  */
-import type { Identity } from '../observe/identity.ts';
+import type { ServerIdentity } from '../observe/identity.ts';
 import type { Config } from '../parameter/config.ts';
 import type { ReplicationInfo } from './replication.ts';
 
@@ -10,7 +10,7 @@ import type { ReplicationInfo } from './replication.ts';
 export const NO_REPLICATION_ID = '0'.repeat(40);
 
 /** The state of a replication history (src/embedded/replication/stream/history.ts). */
-interface HistoryState {
+interface ReplicationHistoryState {
   readonly id: string;
   readonly secondId: string;
   readonly secondOffset: number;
@@ -18,7 +18,7 @@ interface HistoryState {
   readonly backlog: { readonly length: number } | undefined;
 }
 
-export function historyInfo(history: HistoryState, backlogLimit: number): ReplicationInfo {
+export function historyInfo(history: ReplicationHistoryState, backlogLimit: number): ReplicationInfo {
   const { backlog, offset } = history;
   return {
     master_replid: history.id,
@@ -37,7 +37,7 @@ export function infoWithoutReplication({
   identity: { historyId: id },
 }: {
   readonly config: Config;
-  readonly identity: Identity;
+  readonly identity: ServerIdentity;
 }): ReplicationInfo {
   const history = { id, secondId: NO_REPLICATION_ID, secondOffset: -1, offset: 0, backlog: undefined };
   return {

@@ -90,7 +90,7 @@ export interface InProcessReplication<Engine> extends Replication {
    * Makes this engine a replica of another engine in the same process, replacing any previous master. The data is
    * synced before this returns, or soon afterwards if a command is running.
    */
-  follow(master: Engine, options?: FollowOptions): ReplicaLink<Engine>;
+  follow(master: Engine, options?: ReplicateOptions): ReplicaLink<Engine>;
   /** Called when this engine is promoted. `before` is its previous master, if that is in the same process. */
   onPromoted: (before: Engine | undefined) => void;
 }
@@ -139,7 +139,7 @@ export interface FailoverOptions {
   readonly isForced: boolean;
 }
 
-export interface FollowOptions {
+export interface ReplicateOptions {
   /** The master's address to show in INFO and ROLE. Defaults to the address that the master listens on. */
   readonly address?: ServerAddress;
   /** Starts with the link down. The replica keeps its own data until `heal` is called. */

@@ -40,5 +40,5 @@ export interface ScriptUsage {
   readonly count: number;
   readonly sourceBytes: number;
   /** The number of scripts evicted because the cache was full. */
-  readonly evicted: number;
+  readonly evictedCount: number;
 }

@@ -11,10 +11,10 @@ export interface Serializer {
    * Parses a DUMP payload. Returns `'sealed badly'` for a wrong version or checksum, and `'damaged'` for invalid
    * contents.
    */
-  restore(payload: ByteString): Restored | 'sealed badly' | 'damaged';
+  restore(payload: ByteString): RestoredValue | 'sealed badly' | 'damaged';
 }
 
-export interface Restored {
+export interface RestoredValue {
   readonly value: Value;
   /** The hash fields that were left out because their TTL has passed. */
   readonly expiredFields?: readonly ByteString[];

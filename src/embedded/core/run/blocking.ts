@@ -10,7 +10,7 @@ import type { Handler } from './handler.ts';
 import type { Server } from './server.ts';
 
 /** The value type that the blocking commands of each group wait for. */
-const AWAITED_TYPES: Partial<Record<Group, TypeName>> = {
+const AWAITED_TYPE_BY_GROUP: Partial<Record<Group, TypeName>> = {
   list: 'list',
   'sorted-set': 'zset',
   stream: 'stream',
@@ -27,7 +27,7 @@ export function serveWaiter(ctx: Context, waiter: Waiter, key: ByteString): Repl
  */
 function reexecute(ctx: Context, { command, argv, block }: Waiter, key: ByteString): Reply | undefined {
   const value = ctx.db.glance(key);
-  const isAwaited = value !== undefined && typeOf(value) === AWAITED_TYPES[command.group];
+  const isAwaited = value !== undefined && typeOf(value) === AWAITED_TYPE_BY_GROUP[command.group];
   if (!isAwaited && command.name !== 'xreadgroup') return undefined;
   const before = ctx.dirty;
   const request = block.repeated ?? argv;

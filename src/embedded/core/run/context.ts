@@ -6,7 +6,7 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { World } from '../../../base/world.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { typeOf, type Value } from '../../keyspace/value/value.ts';
 import type { Session } from '../client/session.ts';
@@ -20,7 +20,7 @@ export class Context {
   readonly server: Server;
   readonly keyspace: Keyspace;
   readonly config: Config;
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   readonly world: World;
   session: Session;
   /** The client whose request is running. Same as `session`, except inside a script, which has its own session. */

@@ -35,7 +35,7 @@ export class Cron {
   wake(): void {
     this.isAsleep = false;
     this.#host.keyspace.refreshIdleClock();
-    this.#wait(this.#intervalMs());
+    this.#scheduleTick(this.#intervalMs());
   }
 
   close(): void {
@@ -47,7 +47,7 @@ export class Cron {
     const { world, keyspace } = this.#host;
     keyspace.refreshIdleClock();
     if (this.isPaused) {
-      this.#wait(this.#intervalMs());
+      this.#scheduleTick(this.#intervalMs());
       return;
     }
     for (const task of this.#tasks) task.run();
@@ -55,10 +55,10 @@ export class Cron {
     this.isAsleep = true;
     const nextMs = Math.min(...this.#tasks.map((task) => task.nextMs() ?? Number.POSITIVE_INFINITY));
     if (nextMs !== Number.POSITIVE_INFINITY)
-      this.#wait(Math.max(this.#intervalMs(), nextMs + 1 - world.nowMs()));
+      this.#scheduleTick(Math.max(this.#intervalMs(), nextMs + 1 - world.nowMs()));
   }
 
-  #wait(ms: number): void {
+  #scheduleTick(ms: number): void {
     this.#timer?.cancel();
     if (!this.#isClosed) this.#timer = this.#host.world.setTimer(() => this.#tick(), ms);
   }

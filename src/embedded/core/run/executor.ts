@@ -9,13 +9,13 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY, wrongArity } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { workMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter } from '../../../base/memory/work-meter.ts';
 import { ErrorReply, type Reply, Sequence } from '../../../base/reply.ts';
-import { unknownCommandIn, unknownSubcommandIn } from '../../compat/unsupported.ts';
+import { unknownCommandError, unknownSubcommandError } from '../../compat/unsupported.ts';
 import type { Database } from '../../keyspace/database.ts';
-import { NoTouchRule } from '../../keyspace/usage/lfu.ts';
+import { NoTouchPolicy } from '../../keyspace/usage/lfu.ts';
 import { BusyScriptRunner, type UnfinishedRequest } from '../busy/busy-script.ts';
-import { GUARD, type QueuedCommand, Session, SILENT_PEER, type Waiter } from '../client/session.ts';
+import { GUARD_FLAGS, type QueuedCommand, Session, SILENT_PEER, type Waiter } from '../client/session.ts';
 import { type Argv, type Command, FLAGS, fitsArity } from '../command/command.ts';
 import { Block, type Outcome, UnfinishedCommand } from '../command/outcome.ts';
 import { resolveSubcommand } from '../command/request.ts';
@@ -24,7 +24,7 @@ import type { Call } from '../observe/observer.ts';
 import { retryLater, serveWaiter } from './blocking.ts';
 import { Context } from './context.ts';
 import type { Handler } from './handler.ts';
-import { InternalError, recoverCommand, reportInternalError } from './internal-error.ts';
+import { InternalError, recoverFromHandlerError, reportInternalError } from './internal-error.ts';
 import { hasMemoryForExec, queueRequest } from './queued-request.ts';
 import { checkRequest } from './request-check.ts';
 import type { CommandRunner, RejectionSource, Server } from './server.ts';
@@ -39,7 +39,7 @@ interface RejectedRequest {
  * Flags that identify commands that can return a Block or an UnfinishedCommand: blocking commands, EVAL, FCALL, EXEC,
  * WAIT and MIGRATE.
  */
-const MAY_REPLY_LATER = FLAGS.blocking | FLAGS.noscript | FLAGS.movablekeys;
+const MAY_REPLY_LATER_FLAGS = FLAGS.blocking | FLAGS.noscript | FLAGS.movablekeys;
 
 /** The parts of the engine that Executor depends on. */
 export interface ExecutorHost extends Server {
@@ -53,9 +53,9 @@ export class Executor implements CommandRunner {
   /** A separate context for the few commands that are allowed while a slow script is running. */
   readonly #busyContext: Context;
   /** Sessions with a postponed request, in order of arrival. */
-  #postponed: Session[] = [];
+  #postponedSessions: Session[] = [];
   readonly #engine: ExecutorHost;
-  readonly #checking = new Set<RejectionSource>();
+  readonly #activeRejectionSources = new Set<RejectionSource>();
   #mayRefuse = false;
   #running = false;
 
@@ -75,9 +75,9 @@ export class Executor implements CommandRunner {
 
   /** Called by a part of the engine when it starts or stops rejecting commands (see request-check.ts). */
   checkRequestsFor(part: RejectionSource, isOn: boolean): void {
-    if (isOn) this.#checking.add(part);
-    else this.#checking.delete(part);
-    this.#mayRefuse = this.#checking.size > 0;
+    if (isOn) this.#activeRejectionSources.add(part);
+    else this.#activeRejectionSources.delete(part);
+    this.#mayRefuse = this.#activeRejectionSources.size > 0;
   }
 
   /**
@@ -87,13 +87,13 @@ export class Executor implements CommandRunner {
   execute(session: Session, found: Command | undefined, argv: readonly ByteString[]): Reply | undefined {
     const engine = this.#engine;
     if (engine.cron.isAsleep) engine.cron.wake();
-    if (found === undefined) return this.#reject(session, { argv }, unknownCommandIn(engine.compat, argv));
+    if (found === undefined) return this.#reject(session, { argv }, unknownCommandError(engine.compat, argv));
     const command = found.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined)
       return this.#reject(
         session,
         { argv },
-        unknownSubcommandIn(engine.compat, found.name, argv[1] as ByteString),
+        unknownSubcommandError(engine.compat, found.name, argv[1] as ByteString),
       );
     if (!fitsArity(command.arity, argv.length))
       return this.#reject(session, { command, argv }, wrongArity(command.fullName));
@@ -116,7 +116,7 @@ export class Executor implements CommandRunner {
       if (decision === 'postpone') return this.#postpone(session, command, argv as Argv);
       if (decision !== undefined) return this.#reject(session, { command, argv }, decision);
       if (this.slices.isActive) return this.#runWhileBusy(session, command, argv as Argv);
-      if ((session.guard & (GUARD.told | GUARD.noTouch)) !== 0)
+      if ((session.guard & (GUARD_FLAGS.told | GUARD_FLAGS.noTouch)) !== 0)
         return this.#runSlowPath(session, command, argv as Argv);
     }
     return this.#runIfMemoryAllows(session, command, argv as Argv);
@@ -128,8 +128,8 @@ export class Executor implements CommandRunner {
    */
   resumePostponed(): void {
     if (this.#engine.cron.isAsleep) this.#engine.cron.wake();
-    const postponed = this.#postponed;
-    this.#postponed = [];
+    const postponed = this.#postponedSessions;
+    this.#postponedSessions = [];
     for (const session of postponed) {
       const held = session.postponed;
       if (held === undefined) continue;
@@ -147,7 +147,7 @@ export class Executor implements CommandRunner {
     if (this.#running) return;
     this.#engine.keyspace.beginUnit();
     work();
-    this.#afterUnit();
+    this.#afterExecutionUnit();
   }
 
   /** The client whose request is running, if any. */
@@ -168,14 +168,14 @@ export class Executor implements CommandRunner {
   invoke(command: Command, argv: Argv): Outcome {
     const { observer, stats } = this.#engine;
     if (!stats.isUntimed(command, argv.length) && observer.wants(command, argv))
-      return this.#observe(command, argv);
+      return this.#callObserved(command, argv);
     const outcome = this.#call(command, argv);
     if (observer.shortCalls.isOpen && !this.ctx.inScript) observer.shortCalls.add(argv);
     return outcome;
   }
 
   /** Calls a command, timing it and reporting it to the observer. */
-  #observe(command: Command, argv: Argv): Outcome {
+  #callObserved(command: Command, argv: Argv): Outcome {
     const { ctx } = this;
     const { observer } = this.#engine;
     const call = { command, argv };
@@ -207,7 +207,7 @@ export class Executor implements CommandRunner {
     stats.count(command);
     ctx.client.commandCount++;
     if (typeof outcome === 'object') {
-      if ((command.mask & MAY_REPLY_LATER) !== 0 && outcome instanceof UnfinishedCommand)
+      if ((command.mask & MAY_REPLY_LATER_FLAGS) !== 0 && outcome instanceof UnfinishedCommand)
         return this.#finishLater(outcome, { command, argv });
       if (outcome instanceof ErrorReply) this.#countFailure(command, outcome);
     }
@@ -230,7 +230,7 @@ export class Executor implements CommandRunner {
    * else is a bug, which must not stop the server.
    */
   #toErrorReply(thrown: unknown, call: Call): ErrorReply {
-    return thrown instanceof ErrorReply ? thrown : recoverCommand(this.ctx, call, thrown);
+    return thrown instanceof ErrorReply ? thrown : recoverFromHandlerError(this.ctx, call, thrown);
   }
 
   /**
@@ -239,7 +239,7 @@ export class Executor implements CommandRunner {
    * @throws any unexpected exception from the command, because loading must fail rather than skip a write
    */
   replay(session: Session, command: Command, argv: Argv): Outcome {
-    this.#enter(session);
+    this.#switchToSession(session);
     if (this.#engine.limits.eviction !== undefined) this.#engine.memory.stored = argv;
     try {
       const outcome = this.#call(command, argv);
@@ -279,7 +279,7 @@ export class Executor implements CommandRunner {
     onError: (error: ErrorReply, argv: Argv) => void,
   ): void {
     const { keyspace, limits, memory, stats } = this.#engine;
-    this.#enter(session);
+    this.#switchToSession(session);
     keyspace.isApplying = true;
     try {
       for (const { command, argv } of unit) {
@@ -292,7 +292,7 @@ export class Executor implements CommandRunner {
       keyspace.isApplying = false;
     }
     stats.unsavedChanges += this.ctx.dirty;
-    this.#afterUnit();
+    this.#afterExecutionUnit();
   }
 
   /** Unblocks a session and sends it this reply. */
@@ -312,7 +312,7 @@ export class Executor implements CommandRunner {
   }
 
   /** Runs a request that may cause push messages to its own client, and appends those messages after the reply. */
-  #runUnitWithPushes(session: Session, command: Command, argv: Argv): Reply | undefined {
+  #runWithPushMessages(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { tracking } = this.#engine;
     const run = () => this.#runIfMemoryAllows(session, command, argv);
     const reply = session.tracking === undefined ? run() : tracking.watch(session, { command, argv }, run);
@@ -327,7 +327,7 @@ export class Executor implements CommandRunner {
   #runIfMemoryAllows(session: Session, command: Command, argv: Argv): Reply | undefined {
     if ((command.mask & FLAGS.denyoom) !== 0 && !this.#engine.memory.admits(argv))
       return this.#reject(session, { command, argv }, OUT_OF_MEMORY);
-    return this.#runUnit(session, command, argv);
+    return this.#runExecutionUnit(session, command, argv);
   }
 
   /**
@@ -336,11 +336,11 @@ export class Executor implements CommandRunner {
    */
   #runSlowPath(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { keyspace } = this.#engine;
-    if ((session.guard & GUARD.noTouch) !== 0) keyspace.accessRule = new NoTouchRule(keyspace);
+    if ((session.guard & GUARD_FLAGS.noTouch) !== 0) keyspace.accessRule = new NoTouchPolicy(keyspace);
     try {
-      return (session.guard & GUARD.told) === 0
+      return (session.guard & GUARD_FLAGS.told) === 0
         ? this.#runIfMemoryAllows(session, command, argv)
-        : this.#runUnitWithPushes(session, command, argv);
+        : this.#runWithPushMessages(session, command, argv);
     } finally {
       keyspace.accessRule = keyspace.policyRule;
     }
@@ -351,10 +351,10 @@ export class Executor implements CommandRunner {
     if (!this.slices.isActive && !this.#engine.keyspace.isLoading) this.background(() => eviction.run());
   }
 
-  #runUnit(session: Session, command: Command, argv: Argv): Reply | undefined {
+  #runExecutionUnit(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { ctx } = this;
     const engine = this.#engine;
-    this.#enter(session);
+    this.#switchToSession(session);
     this.#recordActivity(session, command);
     let outcome: Outcome;
     try {
@@ -362,18 +362,18 @@ export class Executor implements CommandRunner {
     } finally {
       this.#running = false;
     }
-    if ((command.mask & MAY_REPLY_LATER) !== 0 && outcome instanceof UnfinishedCommand)
+    if ((command.mask & MAY_REPLY_LATER_FLAGS) !== 0 && outcome instanceof UnfinishedCommand)
       return this.#runInSlices(session, { command: outcome, argv });
-    if ((command.mask & MAY_REPLY_LATER) !== 0 && outcome instanceof Block) {
+    if ((command.mask & MAY_REPLY_LATER_FLAGS) !== 0 && outcome instanceof Block) {
       const reply = this.#block(session, { command, argv, block: outcome });
-      this.#afterUnit();
+      this.#afterExecutionUnit();
       return reply;
     }
     if (ctx.dirty !== 0) {
       engine.stats.unsavedChanges += ctx.dirty;
       if (processMemoryBudget.isShort) engine.memory.shrunk(ctx.dirty);
     }
-    this.#afterUnit();
+    this.#afterExecutionUnit();
     return outcome as Reply;
   }
 
@@ -385,7 +385,7 @@ export class Executor implements CommandRunner {
       this.#running = false;
       session.isSuspended = false;
       this.#engine.stats.unsavedChanges += this.ctx.dirty;
-      this.#afterUnit();
+      this.#afterExecutionUnit();
       if (!session.closing) this.#sendDelayedReply(session, outcome as Reply);
       this.resumePostponed();
     });
@@ -393,7 +393,7 @@ export class Executor implements CommandRunner {
 
   #postpone(session: Session, command: Command, argv: Argv): undefined {
     session.postponed = { command, argv };
-    this.#postponed.push(session);
+    this.#postponedSessions.push(session);
   }
 
   /** Runs an allow_busy command during a slow script. Such commands touch no keys, and use a separate context. */
@@ -419,12 +419,12 @@ export class Executor implements CommandRunner {
     }
   }
 
-  #enter(session: Session): void {
+  #switchToSession(session: Session): void {
     const { ctx } = this;
     if (this.#running) throw new Error('cannot call the engine while it is running another command');
     this.#running = true;
     this.#engine.keyspace.beginUnit();
-    workMeter.begin(session.isMaster || this.#engine.keyspace.isLoading);
+    allocationMeter.beginRequest(session.isMaster || this.#engine.keyspace.isLoading);
     ctx.session = session;
     ctx.client = session;
     ctx.db = session.db;
@@ -432,17 +432,17 @@ export class Executor implements CommandRunner {
     ctx.dirty = 0;
   }
 
-  #afterUnit(): void {
+  #afterExecutionUnit(): void {
     const { effects, waiting } = this.#engine;
     if (effects.pendingCount !== 0) effects.flush();
-    if (waiting.hasReady) this.#serveReady();
+    if (waiting.hasReady) this.#serveReadyKeys();
   }
 
   /**
    * Serves the clients blocked on keys that have become ready. It loops until no key is ready, because serving a BLMOVE
    * writes to its destination, which may unblock other clients.
    */
-  #serveReady(): void {
+  #serveReadyKeys(): void {
     const { waiting } = this.#engine;
     while (waiting.hasReady) for (const { db, key } of waiting.takeReady()) this.#serveKey(db, key);
   }
@@ -454,16 +454,16 @@ export class Executor implements CommandRunner {
       : db.has(key);
     for (const waiter of this.#engine.waiting.waitingFor(db, key)) {
       if (wasThere && !db.has(key)) return;
-      this.#serve(waiter, key);
+      this.#tryServeWaiter(waiter, key);
     }
   }
 
-  #serve(waiter: Waiter, key: ByteString): void {
+  #tryServeWaiter(waiter: Waiter, key: ByteString): void {
     const { session } = waiter;
     if (session.waiter !== waiter) return;
     const { ctx } = this;
     const { observer, world } = this.#engine;
-    this.#enter(session);
+    this.#switchToSession(session);
     const sinceMs = observer.wants(waiter.command, waiter.argv) ? world.monotonicMs() : undefined;
     ctx.db = waiter.db;
     let reply: Reply | undefined;

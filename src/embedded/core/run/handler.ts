@@ -1,5 +1,5 @@
 /** The type of a command's handler, and the functions that command families use to declare commands. */
-import { type Argv, type Command, type CommandSpec, declared } from '../command/command.ts';
+import { type Argv, type Command, type CommandSpec, createUnregisteredCommand } from '../command/command.ts';
 import type { Outcome } from '../command/outcome.ts';
 import type { Context } from './context.ts';
 
@@ -10,11 +10,11 @@ export function command<const Arity extends number>(
   spec: CommandSpec & { readonly arity: Arity },
   handler?: Handler<Arity>,
 ): Command {
-  return declared(spec, handler as Handler | undefined);
+  return createUnregisteredCommand(spec, handler as Handler | undefined);
 }
 
 /** Declares a container command such as CONFIG. `handler` runs if no subcommand is given. */
-export function container(
+export function containerCommand(
   spec: CommandSpec & { readonly subcommands: readonly Command[] },
   handler?: Handler,
 ): Command {

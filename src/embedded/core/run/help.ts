@@ -5,7 +5,7 @@ import type { Command, Group } from '../command/command.ts';
 import { command } from './handler.ts';
 
 /** The metadata that differs between HELP subcommands. */
-export interface HelpRow {
+export interface HelpSpec {
   readonly group: Group;
   readonly acl: string;
   readonly since: string;
@@ -23,7 +23,7 @@ export function helpText(container: string, lines: readonly string[]): readonly 
 }
 
 /** Declares a container's HELP subcommand. See `helpText` for the format of `lines`. */
-export function helpCommand(container: string, row: HelpRow, lines: readonly string[]): Command {
+export function helpCommand(container: string, row: HelpSpec, lines: readonly string[]): Command {
   const text = helpText(container, lines);
   return command(
     {

@@ -18,7 +18,7 @@ import type { Context } from './context.ts';
 import type { Server } from './server.ts';
 
 /** Commands that may write to a database other than the session's. */
-const CROSS_DATABASE: ReadonlySet<string> = new Set(['copy', 'move']);
+const CROSS_DATABASE_COMMANDS: ReadonlySet<string> = new Set(['copy', 'move']);
 
 /** The reply for an unexpected exception. */
 export class InternalError extends ErrorReply {
@@ -41,7 +41,7 @@ export function reportInternalError(
 }
 
 /** Reports the exception that a command's handler threw, and propagates whatever the command may have changed. */
-export function recoverCommand(ctx: Context, call: Call, thrown: unknown): ErrorReply {
+export function recoverFromHandlerError(ctx: Context, call: Call, thrown: unknown): ErrorReply {
   // The RangeError may be a stack overflow that the script caused. In that case `checkStackRoom` throws a new one,
   // which the Lua VM handles.
   if (ctx.inScript && isRangeError(thrown)) checkStackRoom();
@@ -66,9 +66,9 @@ export function recoverCommand(ctx: Context, call: Call, thrown: unknown): Error
 function propagateKeys(ctx: Context, { command, argv }: Call): boolean {
   try {
     const keys = keysWrittenBy(ctx.server.commands, argv);
-    if (keys === 'any' || keys.length === 0 || CROSS_DATABASE.has(command.name)) return false;
+    if (keys === 'any' || keys.length === 0 || CROSS_DATABASE_COMMANDS.has(command.name)) return false;
     for (const key of new Set(keys)) {
-      ctx.effect(...currentState(ctx.server, ctx.db, key));
+      ctx.effect(...buildRecreateCommand(ctx.server, ctx.db, key));
       ctx.touched(key);
     }
     return true;
@@ -79,7 +79,7 @@ function propagateKeys(ctx: Context, { command, argv }: Call): boolean {
 }
 
 /** Returns a command that recreates the key's current value and expiry. */
-function currentState({ serializer, log }: Server, db: Database, key: ByteString): readonly string[] {
+function buildRecreateCommand({ serializer, log }: Server, db: Database, key: ByteString): readonly string[] {
   if (serializer === undefined) throw new Error('this engine cannot serialise values');
   const value = db.peek(key);
   if (value === undefined) return ['DEL', key];

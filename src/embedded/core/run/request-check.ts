@@ -9,20 +9,27 @@ import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { denialMessage } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
 import { checkAcl } from '../client/denial.ts';
-import { GUARD, type QueuedCommand, type Session } from '../client/session.ts';
+import { GUARD_FLAGS, type QueuedCommand, type Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';
 import { mayWrite } from '../command/request.ts';
 import type { Server } from './server.ts';
 
 /** The result of checking a request: reject it with an error, queue it in MULTI, postpone it, or run it (undefined). */
-export type Decision = ErrorReply | 'queue' | 'postpone' | undefined;
+export type RequestDecision = ErrorReply | 'queue' | 'postpone' | undefined;
 
 const LOADING = new ErrorReply('LOADING Redis is loading the dataset in memory');
 const NOT_FOR_MONITORS = new ErrorReply("ERR Replica can't interact with the keyspace");
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
 
 /** Commands that are not queued inside MULTI. */
-const UNQUEUED: ReadonlySet<string> = new Set(['exec', 'discard', 'multi', 'watch', 'quit', 'reset']);
+const UNQUEUED_COMMANDS: ReadonlySet<string> = new Set([
+  'exec',
+  'discard',
+  'multi',
+  'watch',
+  'quit',
+  'reset',
+]);
 /** Commands that a RESP2 subscriber may still send. */
 const ALLOWED_WHILE_SUBSCRIBED: ReadonlySet<string> = new Set([
   'ping',
@@ -48,32 +55,32 @@ export function checkRequest(
   session: Session,
   command: Command,
   argv: readonly ByteString[],
-): Decision {
+): RequestDecision {
   const { slices } = server.executor;
   if (slices.isActive && session.mayBlock && !slices.isBusy) return 'postpone';
-  if ((session.guard & GUARD.auth) !== 0 && (command.mask & FLAGS.no_auth) === 0) return NO_AUTH;
-  const inTransaction = (session.guard & GUARD.multi) !== 0;
-  if (inTransaction && (command.mask & FLAGS.no_multi) !== 0) return notInTransaction(server, command);
-  if ((session.guard & GUARD.acl) !== 0) {
+  if ((session.guard & GUARD_FLAGS.auth) !== 0 && (command.mask & FLAGS.no_auth) === 0) return NO_AUTH;
+  const inTransaction = (session.guard & GUARD_FLAGS.multi) !== 0;
+  if (inTransaction && (command.mask & FLAGS.no_multi) !== 0) return notInTransactionError(server, command);
+  if ((session.guard & GUARD_FLAGS.acl) !== 0) {
     const reason = checkAcl(server, session, command, {
       argv,
       context: inTransaction ? 'multi' : 'toplevel',
     });
-    if (reason !== undefined) return noPermission(server, session, { reason, command });
+    if (reason !== undefined) return noPermissionError(server, session, { reason, command });
   }
   // EXEC's handler does its own cluster check (see embedded/commands/transaction.ts), because it must fail with a cluster error
   // instead of EXECABORT.
-  if ((session.guard & GUARD.cluster) !== 0 && command.name !== 'exec') {
+  if ((session.guard & GUARD_FLAGS.cluster) !== 0 && command.name !== 'exec') {
     const refusal = server.cluster?.refusalOf(session, command, argv);
     if (refusal !== undefined) return refusal;
   }
   if (server.executor.mayRefuse) {
     server.replication.used?.beforeRequest(command, session);
-    const refusal = refusalOf(server, command, session);
+    const refusal = checkServerState(server, command, session);
     if (refusal !== undefined) return refusal;
   }
-  if ((session.guard & GUARD.subscribed) !== 0 && !ALLOWED_WHILE_SUBSCRIBED.has(command.name))
-    return notWhileSubscribed(command.fullName);
+  if ((session.guard & GUARD_FLAGS.subscribed) !== 0 && !ALLOWED_WHILE_SUBSCRIBED.has(command.name))
+    return notWhileSubscribedError(command.fullName);
   if (session.isMonitor && (command.mask & KEYSPACE_FLAGS) !== 0) return NOT_FOR_MONITORS;
   if (slices.isActive) {
     if ((command.mask & FLAGS.allow_busy) === 0) return slices.busyReply;
@@ -83,7 +90,7 @@ export function checkRequest(
     isPaused(server, session, { command, argv: argv as Argv })
   )
     return 'postpone';
-  if (!inTransaction || UNQUEUED.has(command.name)) return undefined;
+  if (!inTransaction || UNQUEUED_COMMANDS.has(command.name)) return undefined;
   return session.transaction?.refusalOf?.(command, argv) ?? 'queue';
 }
 
@@ -97,7 +104,7 @@ const ALLOWED_STATE_FLAGS = FLAGS.stale | FLAGS.loading;
  * Returns an error if the server's state forbids a command: saving has failed, the engine is a replica, or data is
  * loading.
  */
-function refusalOf(server: Server, command: Command, session: Session): ErrorReply | undefined {
+function checkServerState(server: Server, command: Command, session: Session): ErrorReply | undefined {
   const queue = command.name === 'exec' ? session.transaction?.queue : undefined;
   const refusal = server.persistence.used?.refusalOf(command);
   if (refusal !== undefined) return refusal;
@@ -114,13 +121,13 @@ function refusalOf(server: Server, command: Command, session: Session): ErrorRep
     : undefined;
 }
 
-function notInTransaction({ compat }: Server, { fullName }: Command): ErrorReply {
+function notInTransactionError({ compat }: Server, { fullName }: Command): ErrorReply {
   return compat.namesCommandInTransaction
     ? new ErrorReply(`ERR Command '${fullName}' not allowed inside a transaction`)
     : NOT_IN_TRANSACTION;
 }
 
-function noPermission(
+function noPermissionError(
   { compat }: Server,
   { userName }: Session,
   { reason, command }: { readonly reason: DeniedAttempt['reason']; readonly command: Command },
@@ -135,7 +142,7 @@ function noPermission(
   return new ErrorReply(`NOPERM this user has no permissions to run the '${fullName}' command`);
 }
 
-function notWhileSubscribed(fullName: string): ErrorReply {
+function notWhileSubscribedError(fullName: string): ErrorReply {
   return new ErrorReply(
     `ERR Can't execute '${fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
   );

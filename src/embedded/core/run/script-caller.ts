@@ -6,24 +6,31 @@
 import { type ByteString, toText } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { findDenial } from '../acl/access.ts';
 import { checkAcl } from '../client/denial.ts';
 import type { RoutingMode } from '../client/routing-mode.ts';
-import { GUARD, Session, SILENT_PEER } from '../client/session.ts';
+import { GUARD_FLAGS, Session, SILENT_PEER } from '../client/session.ts';
 import { type Argv, type Command, FLAGS, fitsArity } from '../command/command.ts';
 import { Block } from '../command/outcome.ts';
 import { mayWrite, resolveSubcommand } from '../command/request.ts';
 import { LOG_LEVELS } from '../parameter/log.ts';
 import type { ScriptMode } from '../port/function-runner.ts';
 import type { Context } from './context.ts';
-import { deniedInScript, keyLockingRefusal, refusalsOf, unknownInScript } from './script-refusal.ts';
+import {
+  aclErrorInScript,
+  checkKeyLocking,
+  scriptCallErrorsFor,
+  unknownCommandInScriptError,
+} from './script-refusal.ts';
 import type { Server } from './server.ts';
 
-const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
+const WRITE_IN_READ_ONLY_SCRIPT = new ErrorReply(
+  'ERR Write commands are not allowed from read-only scripts.',
+);
 
-const STALE = new ErrorReply('ERR Can not execute the command on a stale replica');
+const STALE_REPLICA = new ErrorReply('ERR Can not execute the command on a stale replica');
 
 /** Commands without any of these flags may be called by any script. */
 const CHECKED_FLAGS = FLAGS.noscript | FLAGS.write | FLAGS.may_replicate;
@@ -32,13 +39,13 @@ const CHECKED_FLAGS = FLAGS.noscript | FLAGS.write | FLAGS.may_replicate;
 const PROPAGATION_TARGETS = ['none', 'aof', 'replicas', 'all'] as const;
 
 export class ScriptCaller {
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   /** The context in which the script's commands run. */
   readonly ctx: Context;
   readonly #server: Server;
-  readonly #refusals: ReturnType<typeof refusalsOf>;
-  readonly #session: Session;
-  #caller: Session | undefined;
+  readonly #callErrors: ReturnType<typeof scriptCallErrorsFor>;
+  readonly #scriptSession: Session;
+  #callerSession: Session | undefined;
   #mode: ScriptMode = { readonly: false };
   /** Whether the script's user has ACL restrictions, so that each command must be checked. */
   #isRestricted = false;
@@ -56,35 +63,35 @@ export class ScriptCaller {
   /** Whether the script has called a write command. */
   hasWritten = false;
   /** The error for the last command that was rejected before it ran. */
-  refusal: ErrorReply | undefined = undefined;
+  lastRejection: ErrorReply | undefined = undefined;
 
   constructor(server: Server, ctx: Context) {
     this.compat = server.compat;
-    this.#refusals = refusalsOf(server.compat);
+    this.#callErrors = scriptCallErrorsFor(server.compat);
     this.#server = server;
     this.ctx = ctx;
     const { keyspace, identity } = server;
-    this.#session = new Session(
+    this.#scriptSession = new Session(
       0,
       SILENT_PEER,
       keyspace.databases[0] as Database,
       identity.startedAtMs,
       true,
     );
-    this.#session.mayBlock = false;
+    this.#scriptSession.mayBlock = false;
   }
 
   /** Called before a script runs. Switches the context to the script's session. */
   enter(mode: ScriptMode): void {
     const { ctx } = this;
-    this.#caller = ctx.session;
+    this.#callerSession = ctx.session;
     this.#mode = mode;
     this.hasWritten = false;
     ctx.scriptSinceMs = undefined;
     if (!ctx.inTransaction) ctx.frozenMicros = undefined;
-    this.#session.db = ctx.db;
-    this.#session.user = ctx.session.user;
-    this.#isRestricted = (ctx.session.guard & GUARD.acl) !== 0;
+    this.#scriptSession.db = ctx.db;
+    this.#scriptSession.user = ctx.session.user;
+    this.#isRestricted = (ctx.session.guard & GUARD_FLAGS.acl) !== 0;
     this.#routing = ctx.session.routing;
     this.#isStale =
       this.#server.executor.mayRefuse && this.#server.replication.used?.refusalOf(0) !== undefined;
@@ -95,44 +102,44 @@ export class ScriptCaller {
       this.#isStale ||
       this.#isTracked ||
       mode.lockedKeys !== undefined;
-    ctx.session = this.#session;
+    ctx.session = this.#scriptSession;
     ctx.inScript = true;
   }
 
   /** Called after a script has run. The script's commands were already propagated, so EVAL itself isn't. */
   leave(): void {
     const { ctx } = this;
-    if (this.#caller === undefined) return;
-    ctx.session = this.#caller;
-    ctx.db = this.#caller.db;
-    ctx.resp = this.#caller.resp;
+    if (this.#callerSession === undefined) return;
+    ctx.session = this.#callerSession;
+    ctx.db = this.#callerSession.db;
+    ctx.resp = this.#callerSession.resp;
     ctx.inScript = false;
     this.#server.effects.reach = 'all';
-    this.#caller = undefined;
+    this.#callerSession = undefined;
     ctx.effect();
   }
 
-  commandNamed(name: ByteString): Command | undefined {
+  findCommand(name: ByteString): Command | undefined {
     return this.#server.commands.find(name);
   }
 
-  /** Runs one command for the script. @param known the result of `commandNamed`, if the caller already has it */
+  /** Runs one command for the script. @param known the result of `findCommand`, if the caller already has it */
   call(argv: readonly ByteString[], resp: 2 | 3, known?: Command): Reply {
     const server = this.#server;
     const found = known ?? server.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
-    if (command === undefined) return this.#refuse(unknownInScript(this.compat, found, argv));
+    if (command === undefined) return this.#refuse(unknownCommandInScriptError(this.compat, found, argv));
     if (!fitsArity(command.arity, argv.length) || command.handler === undefined)
-      return this.#refuse(this.#refusals.wrongCount, command);
+      return this.#refuse(this.#callErrors.wrongArgCount, command);
     const refusal = this.#checksEveryCommand
-      ? this.#guardedRefusalOf(command, argv)
+      ? this.#checkAccessAndState(command, argv)
       : (command.mask & CHECKED_FLAGS) === 0
         ? undefined
-        : this.#refusalOf(command, argv);
+        : this.#checkCommand(command, argv);
     if (refusal !== undefined) return this.#refuse(refusal, command);
     const { ctx } = this;
     ctx.resp = resp;
-    ctx.db = this.#session.db;
+    ctx.db = this.#scriptSession.db;
     const outcome = server.executor.invoke(command, argv as Argv);
     return (command.mask & FLAGS.blocking) !== 0 && outcome instanceof Block
       ? outcome.deniedReply
@@ -142,17 +149,17 @@ export class ScriptCaller {
   /**
    * Implements redis.acl_check_cmd: whether the user may run this command. Returns undefined for an unknown command.
    */
-  mayCall(argv: readonly ByteString[]): boolean | 'miscounted' | undefined {
+  checkAcl(argv: readonly ByteString[]): boolean | 'miscounted' | undefined {
     const found = this.#server.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined) return undefined;
     if (this.#server.compat.checksArityInScripts && !fitsArity(command.arity, argv.length))
       return 'miscounted';
-    const { user } = this.#session;
+    const { user } = this.#scriptSession;
     return (
       !this.#isRestricted ||
       user === undefined ||
-      findDenial(user, command, { argv, db: this.#session.db }) === undefined
+      findDenial(user, command, { argv, db: this.#scriptSession.db }) === undefined
     );
   }
 
@@ -188,21 +195,24 @@ export class ScriptCaller {
     keyspace.nowMs();
   }
 
-  #guardedRefusalOf(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
+  #checkAccessAndState(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
     const server = this.#server;
-    if (this.#isStale && (command.mask & FLAGS.stale) === 0) return STALE;
-    if (this.#isForbidden(command)) return this.#refusals.notAllowed;
+    if (this.#isStale && (command.mask & FLAGS.stale) === 0) return STALE_REPLICA;
+    if (this.#isForbidden(command)) return this.#callErrors.notAllowed;
     const { lockedKeys } = this.#mode;
-    const unlocked = lockedKeys && keyLockingRefusal(lockedKeys, command, argv);
+    const unlocked = lockedKeys && checkKeyLocking(lockedKeys, command, argv);
     if (unlocked !== undefined) return unlocked;
     if (this.#isRestricted) {
-      const reason = checkAcl(server, this.#session, command, { argv, context: 'lua' });
+      const reason = checkAcl(server, this.#scriptSession, command, { argv, context: 'lua' });
       if (reason !== undefined)
-        return deniedInScript(this.compat, this.#session.userName, { reason, fullName: command.fullName });
+        return aclErrorInScript(this.compat, this.#scriptSession.userName, {
+          reason,
+          fullName: command.fullName,
+        });
     }
     if (this.#isTracked && (command.mask & FLAGS.readonly) !== 0)
-      server.tracking.remember(this.#caller as Session, { command, argv });
-    const refusal = (command.mask & CHECKED_FLAGS) === 0 ? undefined : this.#refusalOf(command, argv);
+      server.tracking.remember(this.#callerSession as Session, { command, argv });
+    const refusal = (command.mask & CHECKED_FLAGS) === 0 ? undefined : this.#checkCommand(command, argv);
     if (refusal !== undefined || this.#routing === undefined) return refusal;
     const staysInSlot = this.#mode.staysInSlot === true;
     return server.cluster?.rejectionInScript(this.#routing, { command, argv, staysInSlot });
@@ -223,9 +233,9 @@ export class ScriptCaller {
    * Returns an error if the script may not call this command now. As in Redis, a script that has already written may
    * keep writing when memory is full. The script's own memory limit stops it before the JS heap overflows.
    */
-  #refusalOf(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
-    if (this.#isForbidden(command)) return this.#refusals.notAllowed;
-    if (this.#mode.readonly && mayWrite(command)) return READ_ONLY;
+  #checkCommand(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
+    if (this.#isForbidden(command)) return this.#callErrors.notAllowed;
+    if (this.#mode.readonly && mayWrite(command)) return WRITE_IN_READ_ONLY_SCRIPT;
     if (this.#server.executor.mayRefuse) {
       const refusal =
         this.#server.persistence.used?.refusalOf(command) ??
@@ -240,7 +250,7 @@ export class ScriptCaller {
 
   #refuse(error: ErrorReply, command?: Command): ErrorReply {
     const { stats } = this.#server;
-    this.refusal = error;
+    this.lastRejection = error;
     stats.countError(error.code);
     if (command !== undefined) stats.rejected[command.id] = (stats.rejected[command.id] ?? 0) + 1;
     return error;

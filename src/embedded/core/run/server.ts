@@ -1,7 +1,7 @@
 /** Server: the parts of the engine that handlers can reach through `ctx.server`. They are wired together in core.ts. */
 import type { Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
-import type { Behaviour } from '../../compat/compat.ts';
+import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { Memory } from '../../keyspace/usage/memory.ts';
 import type { Users } from '../acl/users.ts';
 import type { BusyScriptRunner } from '../busy/busy-script.ts';
@@ -19,14 +19,14 @@ import type { FieldExpiry } from '../key/field-expiry.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { WatchTable } from '../key/watch.ts';
 import type { MemoryLimits } from '../memory/memory-limits.ts';
-import type { Identity } from '../observe/identity.ts';
+import type { ServerIdentity } from '../observe/identity.ts';
 import type { Observer } from '../observe/observer.ts';
 import type { Stats } from '../observe/stats.ts';
 import type { Config } from '../parameter/config.ts';
 import type { Log } from '../parameter/log.ts';
-import type { Listening } from '../port/listening.ts';
-import type { Membership } from '../port/membership.ts';
-import type { OnDemand } from '../port/on-demand.ts';
+import type { PortRebinders } from '../port/listening.ts';
+import type { ClusterMembership } from '../port/membership.ts';
+import type { Lazy } from '../port/on-demand.ts';
 import type { Persistence } from '../port/persistence.ts';
 import type { RemoteCall } from '../port/remote-call.ts';
 import type { Replication } from '../port/replication.ts';
@@ -58,9 +58,9 @@ export type RejectionSource = 'loading' | 'persistence' | 'replication' | 'clust
 export interface Server {
   readonly world: World;
   readonly config: Config;
-  readonly compat: Behaviour;
+  readonly compat: ServerBehaviour;
   readonly log: Log;
-  readonly identity: Identity;
+  readonly identity: ServerIdentity;
   readonly commands: CommandTable;
   readonly executor: CommandRunner;
 
@@ -84,10 +84,10 @@ export interface Server {
   readonly observer: Observer;
   readonly effects: EffectStream;
 
-  readonly scripts: OnDemand<ScriptRunner>;
-  readonly replication: OnDemand<Replication>;
+  readonly scripts: Lazy<ScriptRunner>;
+  readonly replication: Lazy<Replication>;
   /** Snapshots and the AOF. */
-  readonly persistence: OnDemand<Persistence>;
+  readonly persistence: Lazy<Persistence>;
   /** Converts values to and from DUMP payloads. */
   readonly serializer: Serializer | undefined;
   /** The configuration and ACL files, if the engine was started as a server. */
@@ -95,9 +95,9 @@ export interface Server {
   /** Sends commands to other servers. */
   readonly callRemote: RemoteCall | undefined;
   /** The TCP ports on which this engine is served. */
-  readonly listening: Listening;
+  readonly listening: PortRebinders;
   /** The cluster that this engine is a node of. */
-  readonly cluster: Membership | undefined;
+  readonly cluster: ClusterMembership | undefined;
   /** Whether the engine runs in Sentinel mode, in which it stores no data. */
   readonly isSentinel: boolean;
   /** Called by SHUTDOWN. An Engine overrides this to close its network servers too. */

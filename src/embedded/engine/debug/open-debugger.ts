@@ -3,7 +3,11 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { keysWrittenBy } from '../../core/command/written-key.ts';
 import type { Core } from '../../core/core.ts';
-import { functionProgram, type Invocation, scriptProgram } from '../../scripting/debugger/program.ts';
+import {
+  createFunctionProgram,
+  createScriptProgram,
+  type Invocation,
+} from '../../scripting/debugger/program.ts';
 import { ScriptDebugger } from '../../scripting/debugger/script-debugger.ts';
 import { parseShebang } from '../../scripting/shebang.ts';
 import { Engine } from '../engine.ts';
@@ -16,7 +20,7 @@ export interface DebuggedScript {
   /** The function to call, if the source is a library. */
   readonly functionName?: ByteString;
   /** The user, database and mode to run the script with. By default, it runs as an unrestricted user in database 0. */
-  readonly terms?: ScriptCallContext;
+  readonly callContext?: ScriptCallContext;
   /** The initial state of math.random. By default, it is the same as on a newly started server. */
   readonly random?: NonNullable<Invocation['random']>;
 }
@@ -28,20 +32,21 @@ export interface DebuggedScript {
  */
 export function openDebugger(
   engine: Engine,
-  { source, keys, args, functionName, terms, random }: DebuggedScript,
+  { source, keys, args, functionName, callContext, random }: DebuggedScript,
   print: (text: string) => void,
 ): ScriptDebugger {
   const words = { argv: [...keys, ...args], firstKey: 0, firstArg: keys.length };
   const flags = declaredFlags(source, functionName);
   const called = { source, words, ...(random !== undefined && { random }) };
-  const program = functionName === undefined ? scriptProgram(called) : functionProgram(called, functionName);
+  const program =
+    functionName === undefined ? createScriptProgram(called) : createFunctionProgram(called, functionName);
   const mode = {
-    ...terms?.mode,
-    readonly: flags.includes('no-writes') || terms?.mode.readonly === true,
+    ...callContext?.mode,
+    readonly: flags.includes('no-writes') || callContext?.mode.readonly === true,
     ...(flags.includes('allow-key-locking') && { lockedKeys: keys }),
   };
-  const data = new ScriptData(engine, { ...terms, mode }, print);
-  return new ScriptDebugger(program, data, (argv, key) => writes(engine.core, argv, key), print);
+  const data = new ScriptData(engine, { ...callContext, mode }, print);
+  return new ScriptDebugger(program, data, (argv, key) => isWriteCommand(engine.core, argv, key), print);
 }
 
 /** Returns the flags that a script or function declares, by loading its source into a throwaway engine. */
@@ -71,7 +76,7 @@ function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteSt
  * Whether a command writes to `key`, or to anything if no key is given. A command without keys, such as FLUSHALL, may
  * write to all of them.
  */
-function writes({ commands }: Core, argv: readonly ByteString[], key?: ByteString): boolean {
+function isWriteCommand({ commands }: Core, argv: readonly ByteString[], key?: ByteString): boolean {
   const keys = keysWrittenBy(commands, argv);
   return keys === 'any' || (key === undefined ? keys.length > 0 : keys.includes(key));
 }

@@ -7,7 +7,7 @@ import { Engine } from '../engine.ts';
 import type { CallOutcome, ForwardedCall } from '../script/forwarded-call.ts';
 import { openDebugger } from './open-debugger.ts';
 
-export interface OpenedCall {
+export interface DebuggedCall {
   /** The debugger, paused before the script's first line. */
   readonly script: ScriptDebugger;
   close(): Promise<void>;
@@ -22,7 +22,7 @@ export async function openForwardedCall(
   call: ForwardedCall,
   data: string,
   print: (text: string) => void,
-): Promise<OpenedCall> {
+): Promise<DebuggedCall> {
   const { config, compat, nowMs, user, kind, name, isReadonly, db } = call;
   const engine = new Engine({
     clock: 'manual',
@@ -35,9 +35,9 @@ export async function openForwardedCall(
     Object.assign(engine.core.config, config);
     engine.core.limits.follow();
     if (user !== undefined) engine.call('ACL', 'SETUSER', user.name, 'reset', ...user.rules.split(' '));
-    const terms = { mode: { readonly: isReadonly }, db, user: user?.name };
+    const callContext = { mode: { readonly: isReadonly }, db, user: user?.name };
     const functionName = kind === 'function' ? { functionName: name } : undefined;
-    const script = openDebugger(engine, { ...call, ...functionName, terms }, print);
+    const script = openDebugger(engine, { ...call, ...functionName, callContext }, print);
     script.move('into', 'forward');
     return { script, close: () => engine.close() };
   } catch (error) {

@@ -8,7 +8,7 @@ import type { Core } from '../../core/core.ts';
 import { cloneValue } from '../../keyspace/value/value.ts';
 import type { Engine } from '../engine.ts';
 
-export class OriginalData {
+export class OriginalDataRestorer {
   readonly #core: Core;
   readonly #original: Core;
   readonly #writtenKeys = new Set<ByteString>();

@@ -86,8 +86,8 @@ class PerCommandHost implements ScriptHost {
     return this.#caller.compat;
   }
 
-  get refusal(): ScriptHost['refusal'] {
-    return this.#caller.refusal;
+  get lastRejection(): ScriptHost['lastRejection'] {
+    return this.#caller.lastRejection;
   }
 
   call(argv: readonly ByteString[], resp: 2 | 3): Reply {
@@ -98,12 +98,12 @@ class PerCommandHost implements ScriptHost {
     return reply;
   }
 
-  commandNamed(name: ByteString): HostCommand | undefined {
-    return this.#caller.commandNamed(name);
+  findCommand(name: ByteString): HostCommand | undefined {
+    return this.#caller.findCommand(name);
   }
 
-  mayCall(argv: readonly ByteString[]): ReturnType<ScriptHost['mayCall']> {
-    return this.#caller.mayCall(argv);
+  checkAcl(argv: readonly ByteString[]): ReturnType<ScriptHost['checkAcl']> {
+    return this.#caller.checkAcl(argv);
   }
 
   /** Ignores redis.set_repl: there are no replicas here, and the debugger needs all effects. */

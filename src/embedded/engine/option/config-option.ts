@@ -7,7 +7,7 @@ import {
   findParameter,
   type Parameter,
   parameterNames,
-  readParameter,
+  parseParameterValue,
 } from '../../core/parameter/parameter.ts';
 import { findParameterOf, parameterNamesOf } from '../../core/parameter/parameter-table.ts';
 
@@ -44,7 +44,7 @@ export function applyConfig(core: Core, config: ConfigOption): void {
   for (const [name, value] of Object.entries(config)) {
     const parameter = findParameterOf(core, name);
     if (parameter === undefined)
-      throw new TypeError(`config has no setting '${name}'${suggestion(core, name)}`);
+      throw new TypeError(`config has no setting '${name}'${suggestSetting(core, name)}`);
     const hint = HINTS_BY_SETTING.get(parameter.name);
     if (hint !== undefined) throw new TypeError(`config cannot set '${name}': ${hint}`);
     setParameter(core, parameter, {
@@ -61,7 +61,7 @@ export function setParameters(core: Core, texts: Readonly<Record<string, string>
 }
 
 /** Returns an error hint for each option name that is really a server setting, and so belongs in `config`. */
-export function settingHints(names: readonly string[]): Readonly<Record<string, string>> {
+export function buildSettingHints(names: readonly string[]): Readonly<Record<string, string>> {
   const hints: Record<string, string> = {};
   for (const name of names) {
     const setting = parameterNames().find((each) => normaliseName(each) === normaliseName(name));
@@ -76,7 +76,7 @@ function setParameter(
   parameter: Parameter,
   value: { readonly text: ByteString; readonly atStart: boolean },
 ): void {
-  const parsed = readParameter(core.config, parameter, value);
+  const parsed = parseParameterValue(core.config, parameter, value);
   if ('problem' in parsed)
     throw new TypeError(`${parameter.name} '${toText(value.text)}': ${parsed.problem}`);
   applyParameter(core, parameter, parsed.value);
@@ -86,7 +86,7 @@ function formatValue(value: string | number | boolean): string {
   return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 
-function suggestion(core: Core, name: string): string {
+function suggestSetting(core: Core, name: string): string {
   const nearest = nearestName(name, parameterNamesOf(core));
   return nearest === undefined ? '' : `: did you mean '${nearest}'?`;
 }

@@ -2,15 +2,15 @@
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { ManualWorld, RealWorld, type World } from '../../../base/world.ts';
 import {
-  type Behaviour,
   behaviourOf,
   COMPAT_SERVERS,
   type Compat,
   type CompatServer,
   REDIS_7_0,
+  type ServerBehaviour,
 } from '../../compat/compat.ts';
 import type { TargetName } from '../../portable/target/row.ts';
-import { type ConfigOption, settingHints } from './config-option.ts';
+import { buildSettingHints, type ConfigOption } from './config-option.ts';
 
 /** Options for `new Engine`. */
 export interface EngineOptions {
@@ -79,12 +79,12 @@ export const ENGINE_OPTIONS = optionNames<EngineOptions>({
   coverage: true,
   world: true,
 });
-const COMPAT_NAMES = optionNames<Compat>({ keptEvalScripts: true });
+const COMPAT_OPTION_NAMES = optionNames<Compat>({ keptEvalScripts: true });
 
 const LISTEN_HINT = 'pass it to engine.listen()';
 const OPEN_HINT = 'to persist data to disk, use Engine.open({ dir })';
 /** Hints for option names that users may know from redis.conf, ioredis or ioredis-mock. */
-const ALIASES = {
+const HINTS_BY_OPTION = {
   port: LISTEN_HINT,
   host: LISTEN_HINT,
   path: LISTEN_HINT,
@@ -104,8 +104,9 @@ const ALIASES = {
 /** Checks the options. @throws TypeError for an unknown name or clock, RangeError for an invalid number of databases */
 export function checkEngineOptions(options: EngineOptions): void {
   const unknown = Object.keys(options ?? {}).filter((name) => !ENGINE_OPTIONS.includes(name));
-  const aliases = unknown.length === 0 ? ALIASES : { ...settingHints(unknown), ...ALIASES };
-  checkOptions(options, ENGINE_OPTIONS, { what: 'Engine', aliases });
+  const aliases =
+    unknown.length === 0 ? HINTS_BY_OPTION : { ...buildSettingHints(unknown), ...HINTS_BY_OPTION };
+  checkOptions(options, ENGINE_OPTIONS, { ownerName: 'Engine', aliases });
   checkCompat(options.compat);
   const { clock = 'real', databases = 1 } = options;
   if (clock !== 'real' && clock !== 'manual')
@@ -114,18 +115,18 @@ export function checkEngineOptions(options: EngineOptions): void {
 }
 
 function checkCompat(compat: EngineOptions['compat']): void {
-  if (typeof compat !== 'string') checkOptions(compat, COMPAT_NAMES, { what: "Engine's compat" });
+  if (typeof compat !== 'string') checkOptions(compat, COMPAT_OPTION_NAMES, { ownerName: "Engine's compat" });
   else if (!COMPAT_SERVERS.includes(compat))
     throw new RangeError(`compat must be one of ${COMPAT_SERVERS.join(', ')}, got ${JSON.stringify(compat)}`);
 }
 
 /** Resolves the `compat` option into the behaviours that differ between server versions. */
-export function behaviourFor({ compat }: EngineOptions): Behaviour {
+export function resolveCompatOption({ compat }: EngineOptions): ServerBehaviour {
   return typeof compat === 'string' ? behaviourOf(compat) : { ...REDIS_7_0, ...compat };
 }
 
 /** The source of time and random numbers that the options select. */
-export function worldOf(options: EngineOptions): World {
+export function createWorld(options: EngineOptions): World {
   if (options.world !== undefined) return options.world;
   if (options.clock !== 'manual') return new RealWorld();
   return new ManualWorld({

@@ -14,7 +14,7 @@ export function optionsFromEnvironment(environment = process.env): Pick<EngineOp
   };
 }
 
-const TOOL_VARIABLES = [
+const TOOL_ENV_VARIABLES = [
   'TIDELOCK_COVERAGE',
   'TIDELOCK_PROFILE',
   'TIDELOCK_DEBUG',
@@ -23,6 +23,6 @@ const TOOL_VARIABLES = [
 ];
 
 /** Whether this process runs under a tool that observes its scripts: coverage, the profiler, the debugger, `portable` or `fuzz`. */
-export function isObserved(): boolean {
-  return TOOL_VARIABLES.some((name) => process.env[name]);
+export function isRunningUnderTool(): boolean {
+  return TOOL_ENV_VARIABLES.some((name) => process.env[name]);
 }

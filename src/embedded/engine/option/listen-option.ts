@@ -2,7 +2,7 @@
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { ListenOptions } from '../../network/server.ts';
 
-const NAMES = optionNames<ListenOptions>({
+const LISTEN_OPTION_NAMES = optionNames<ListenOptions>({
   port: true,
   host: true,
   path: true,
@@ -21,7 +21,7 @@ export function readListenOptions([first = {}, host]: readonly [
   if (host !== undefined && (typeof host !== 'string' || typeof first !== 'number'))
     throw new TypeError('engine.listen takes ({ port, host }) or (port, host), and returns a promise');
   if (typeof first === 'number') return { port: first, ...(host !== undefined && { host }) };
-  checkOptions(first, NAMES, { what: 'engine.listen', aliases: ALIASES });
+  checkOptions(first, LISTEN_OPTION_NAMES, { ownerName: 'engine.listen', aliases: ALIASES });
   if (first.http) checkHttpOptions(first);
   return first;
 }
@@ -31,7 +31,7 @@ function checkHttpOptions({ http, path, tls }: ListenOptions): void {
     throw new TypeError("engine.listen: 'http' cannot be combined with 'path' or 'tls'");
   if (http === true) return;
   if (typeof http !== 'object') throw new TypeError("engine.listen: 'http' must be true or { token }");
-  checkOptions(http, ['token'], { what: "engine.listen's 'http'" });
+  checkOptions(http, ['token'], { ownerName: "engine.listen's 'http'" });
   if (http.token !== undefined && (typeof http.token !== 'string' || !/^[!-~]+$/.test(http.token)))
     throw new TypeError('the HTTP token must be a non-empty string of ASCII characters without spaces');
 }

@@ -1,7 +1,7 @@
 /** The persistence options of `Engine.open`, and their validation. */
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { LoadOptions } from '../../persistence/load/load.ts';
-import { settingHints } from './config-option.ts';
+import { buildSettingHints } from './config-option.ts';
 import { ENGINE_OPTIONS } from './engine-option.ts';
 
 /** Where and how an engine persists its data. */
@@ -29,7 +29,7 @@ export interface StorageOptions {
   readonly onLog?: (message: string) => void;
 }
 
-const NAMES = [
+const OPEN_OPTION_NAMES = [
   ...Object.keys({
     dir: true,
     save: true,
@@ -46,12 +46,15 @@ const EXPECTED_SAVE_FORMAT = "'' or pairs of seconds and changes, such as '3600 
 
 /** Validates option names and types. @throws TypeError with a message that says what was expected */
 export function checkOpenOptions(options: StorageOptions): void {
-  const what = 'Engine.open';
+  const ownerName = 'Engine.open';
   if (options === undefined || typeof options === 'string')
     throw new TypeError(
-      `${what} takes an object: Engine.open({ dir: ${JSON.stringify(options ?? 'data')} })`,
+      `${ownerName} takes an object: Engine.open({ dir: ${JSON.stringify(options ?? 'data')} })`,
     );
-  checkOptions(options, NAMES, { what, aliases: settingHints(unknownOptionNames(options)) });
+  checkOptions(options, OPEN_OPTION_NAMES, {
+    ownerName,
+    aliases: buildSettingHints(unknownOptionNames(options)),
+  });
   const { dir, save = '', appendonly = false, dbfilename = 'dump.rdb' } = options;
   if (typeof dir !== 'string' || dir === '') throw invalidOptionError('dir', 'the path of a directory', dir);
   if (typeof save !== 'string') throw invalidOptionError('save', EXPECTED_SAVE_FORMAT, save);
@@ -65,7 +68,7 @@ export function checkOpenOptions(options: StorageOptions): void {
  * `checkOptions` suggests the correct spelling for them.
  */
 function unknownOptionNames(options: StorageOptions): readonly string[] {
-  return Object.keys(options).filter((name) => !NAMES.includes(name.toLowerCase()));
+  return Object.keys(options).filter((name) => !OPEN_OPTION_NAMES.includes(name.toLowerCase()));
 }
 
 function invalidOptionError(name: string, expected: string, given: unknown): TypeError {

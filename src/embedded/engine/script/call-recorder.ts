@@ -12,9 +12,9 @@ import type { Database } from '../../keyspace/database.ts';
 import { elementCount } from '../../keyspace/value/value.ts';
 import { keysOf } from '../../portable/triggered-rules.ts';
 import { PathProbe } from '../../scripting/coverage/path-probe.ts';
-import { sharedTool } from '../../scripting/coverage/result-directory.ts';
-import { withCall } from '../../scripting/host.ts';
-import { callReader } from './called-script.ts';
+import { sharePerDirectory } from '../../scripting/coverage/result-directory.ts';
+import { withCallOverride } from '../../scripting/host.ts';
+import { createCallResolver } from './called-script.ts';
 import { type CalledScript, luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
 /** A key with its DUMP payload. */
@@ -49,25 +49,25 @@ const MAX_CALLS_PER_SCRIPT = 100;
 const MAX_OTHER_KEYS = 200;
 /** Copying a larger value for every call would slow the tests down, so only a script's first calls may touch one. */
 const MAX_ELEMENTS = 500;
-const FIRST_CALLS = 3;
+const LARGE_VALUE_CALL_LIMIT = 3;
 
 interface ScriptRecord {
-  calls: number;
-  readonly paths: Set<string>;
+  callCount: number;
+  readonly seenPaths: Set<string>;
 }
 
 /** A call that is running. */
-interface Capture {
+interface CallCapture {
   readonly call: Omit<ReplayableCall, 'data'>;
   readonly record: ScriptRecord;
   readonly db: Database;
-  readonly touched: Set<ByteString>;
+  readonly touchedKeys: Set<ByteString>;
   /** The former state of each key that the script writes, or undefined if it didn't exist. */
-  readonly before: Map<ByteString, StoredKey | undefined>;
+  readonly keysBeforeWrite: Map<ByteString, StoredKey | undefined>;
 }
 
 /** Returns the recorder that all engines in this process share, which writes to the given directory. */
-export const callRecorderFor = sharedTool((directory) => {
+export const callRecorderFor = sharePerDirectory((directory) => {
   let count = 0;
   return new CallRecorder((call) => directory.write(count++, call));
 });
@@ -83,9 +83,9 @@ export class CallRecorder {
   }
 
   scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
-    const read = callReader(core, (source, flags) => ({ source, flags }));
+    const read = createCallResolver(core, (source, flags) => ({ source, flags }));
     const probe = new PathProbe();
-    let capture: Capture | undefined;
+    let capture: CallCapture | undefined;
     return luaScriptRunner(core, {
       ...options,
       onVm: (vm) => {
@@ -94,85 +94,97 @@ export class CallRecorder {
       },
       takeOver: (called) => {
         const source = read(called)?.script.source;
-        capture = source === undefined ? undefined : this.#begin(core, called, source);
+        capture = source === undefined ? undefined : this.#beginCapture(core, called, source);
         probe.reset();
         return options.takeOver?.(called);
       },
       aroundHost: (inner) => {
         const host = options.aroundHost?.(inner) ?? inner;
-        return withCall(host, (argv, resp, known) => {
-          if (capture !== undefined && !addCommand(core, capture, argv)) capture = undefined;
+        return withCallOverride(host, (argv, resp, known) => {
+          if (capture !== undefined && !captureCommandKeys(core, capture, argv)) capture = undefined;
           return host.call(argv, resp, known);
         });
       },
       onEnd: () => {
-        if (capture !== undefined) this.#end(core, capture, probe.path());
+        if (capture !== undefined) this.#endCapture(core, capture, probe.coveredBlocks());
         capture = undefined;
       },
     });
   }
 
-  #begin(core: Core, { kind, name, words, random }: CalledScript, source: ByteString): Capture | undefined {
+  #beginCapture(
+    core: Core,
+    { kind, name, scriptArgs, random }: CalledScript,
+    source: ByteString,
+  ): CallCapture | undefined {
     const id = kind === 'script' ? name : `${name} ${source}`;
-    const record = this.#scripts.get(id) ?? { calls: 0, paths: new Set() };
+    const record = this.#scripts.get(id) ?? { callCount: 0, seenPaths: new Set() };
     this.#scripts.set(id, record);
-    record.calls++;
-    if (record.paths.size >= MAX_CALLS_PER_SCRIPT) return undefined;
-    const keys = words.argv.slice(words.firstKey, words.firstArg);
+    record.callCount++;
+    if (record.seenPaths.size >= MAX_CALLS_PER_SCRIPT) return undefined;
+    const keys = scriptArgs.argv.slice(scriptArgs.firstKey, scriptArgs.firstArg);
     const call = {
       source,
       functionName: kind === 'function' ? name : undefined,
       keys,
-      args: words.argv.slice(words.firstArg),
+      args: scriptArgs.argv.slice(scriptArgs.firstArg),
       nowMs: core.keyspace.nowMs(),
       random: random.state,
       compat: core.compat.release === undefined ? undefined : core.compat.server,
     };
-    return { call, record, db: core.executor.ctx.db, touched: new Set(), before: new Map() };
+    return { call, record, db: core.executor.ctx.db, touchedKeys: new Set(), keysBeforeWrite: new Map() };
   }
 
-  #end(core: Core, { call, record, db, touched, before }: Capture, path: readonly number[]): void {
+  #endCapture(
+    core: Core,
+    { call, record, db, touchedKeys, keysBeforeWrite }: CallCapture,
+    path: readonly number[],
+  ): void {
     const existed = (key: ByteString): boolean =>
-      (before.has(key) ? before.get(key) : db.glance(key)) !== undefined;
+      (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : db.glance(key)) !== undefined;
     // A script may take the same path whether its keys exist or not.
-    const id = `${path} ${[...touched].some(existed)}`;
-    if (record.paths.has(id)) return;
-    record.paths.add(id);
+    const id = `${path} ${[...touchedKeys].some(existed)}`;
+    if (record.seenPaths.has(id)) return;
+    record.seenPaths.add(id);
     const isWhole = db.size <= this.#maxOtherKeys;
-    const known = new Set([...touched, ...call.keys]);
+    const known = new Set([...touchedKeys, ...call.keys]);
     const names = isWhole ? new Set([...known, ...db.keys(() => true)]) : known;
     const data = [...names].flatMap(
-      (key) => (before.has(key) ? before.get(key) : store(core, db, key)) ?? [],
+      (key) => (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : dumpKey(core, db, key)) ?? [],
     );
     this.#onCall({ ...call, data, path, knownKeys: isWhole ? undefined : [...known] });
   }
 }
 
 /** Saves the keys that a command is about to change. Returns false if the call can't be recorded. */
-function addCommand(
+function captureCommandKeys(
   core: Core,
-  { record, db, touched, before }: Capture,
+  { record, db, touchedKeys, keysBeforeWrite }: CallCapture,
   argv: readonly ByteString[],
 ): boolean {
   const command = core.commands.find(argv[0] as ByteString);
-  const isWrite = writes(command, argv);
+  const isWrite = isWriteCommand(command, argv);
   for (const key of keysOf(command, argv)) {
-    touched.add(key);
-    if (!isWrite || before.has(key)) continue;
+    touchedKeys.add(key);
+    if (!isWrite || keysBeforeWrite.has(key)) continue;
     const value = db.glance(key);
-    if (record.calls > FIRST_CALLS && typeof value === 'object' && elementCount(value) > MAX_ELEMENTS)
+    if (
+      record.callCount > LARGE_VALUE_CALL_LIMIT &&
+      typeof value === 'object' &&
+      elementCount(value) > MAX_ELEMENTS
+    )
       return false;
-    before.set(key, store(core, db, key));
+    keysBeforeWrite.set(key, dumpKey(core, db, key));
   }
   return true;
 }
 
-export function writes(command: Command | undefined, argv: readonly ByteString[]): boolean {
+export function isWriteCommand(command: Command | undefined, argv: readonly ByteString[]): boolean {
   return (((command && resolveSubcommand(command, argv))?.mask ?? 0) & FLAGS.write) !== 0;
 }
 
 /** Copies a key without touching its access time, or expiring it. */
-export function store({ serializer }: Core, db: Database, name: ByteString): StoredKey | undefined {
+export function dumpKey({ serializer }: Core, db: Database, name: ByteString): StoredKey | undefined {
   const value = db.glance(name);
   if (value === undefined || serializer === undefined) return undefined;
   return { name, payload: serializer.dump(value), expiresAtMs: db.expiryOf(name) };

@@ -3,8 +3,8 @@
  */
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
-import { functionNamed } from '../../core/port/function-runner.ts';
-import { flagsIn, type ScriptCall } from '../../portable/triggered-rules.ts';
+import { findFunction } from '../../core/port/function-runner.ts';
+import { parseScriptFlags, type ScriptCall } from '../../portable/triggered-rules.ts';
 import type { CalledScript } from './lua-script-runner.ts';
 
 interface ScriptSource {
@@ -23,7 +23,7 @@ interface ResolvedCall<Cached extends ScriptSource> {
  * @param keep builds the object that is returned for a source and its flags. That object is cached for scripts, but not
  * for functions
  */
-export function callReader<Cached extends ScriptSource>(
+export function createCallResolver<Cached extends ScriptSource>(
   { scripts }: Core,
   keep: (source: ByteString, flags: readonly string[]) => Cached,
 ): (called: CalledScript) => ResolvedCall<Cached> | undefined {
@@ -33,15 +33,15 @@ export function callReader<Cached extends ScriptSource>(
     if (text === undefined) {
       // The lookup always succeeds, because a script is cached before it is called.
       const source = scripts.get()?.sources().get(sha) ?? EMPTY;
-      known.set(sha, (text = keep(source, flagsIn(source))));
+      known.set(sha, (text = keep(source, parseScriptFlags(source))));
     }
     return text;
   };
   const ofFunction = (name: ByteString): Cached | undefined => {
-    const found = functionNamed(scripts.get()?.functions, name);
+    const found = findFunction(scripts.get()?.functions, name);
     return found && keep(found.source, found.flags);
   };
-  return ({ kind, name, words: { argv, firstKey, firstArg } }) => {
+  return ({ kind, name, scriptArgs: { argv, firstKey, firstArg } }) => {
     const isFunction = kind === 'function';
     const script = isFunction ? ofFunction(name) : scriptNamed(name);
     if (script === undefined) return undefined;

@@ -5,7 +5,7 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
-import type { Dialog, Peer, Session } from '../../core/client/session.ts';
+import type { InteractiveCommand, Peer, Session } from '../../core/client/session.ts';
 import type { Argv } from '../../core/command/command.ts';
 import { Block, type Outcome, UnfinishedCommand } from '../../core/command/outcome.ts';
 import { Core } from '../../core/core.ts';
@@ -13,22 +13,22 @@ import { Config } from '../../core/parameter/config.ts';
 import type { Replication } from '../../core/port/replication.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { createSerializer } from '../../persistence/value/payload.ts';
-import { endDebugging } from './ldb-dialog.ts';
+import { closeAfterReply } from './ldb-dialog.ts';
 
-type MakeScripts = (core: Core) => ScriptRunner;
+type ScriptRunnerFactory = (core: Core) => ScriptRunner;
 
 /**
  * Debugs the script on a copy of the data. Only the calling client waits for the session to end, unless the script is
  * inside a transaction, in which case all clients wait.
  */
-export function debugOnCopy(core: Core, argv: Argv, makeScripts: MakeScripts): Outcome {
+export function debugOnCopy(core: Core, argv: Argv, makeScripts: ScriptRunnerFactory): Outcome {
   const { executor, world } = core;
   const { client, mayBlock } = executor.ctx;
-  const dialog = new CopyDialog(client, copyOf(core, makeScripts));
+  const dialog = new CopyDebugSession(client, cloneCore(core, makeScripts));
   if (mayBlock) {
     const end = (reply: Reply): void => {
       executor.endWait(client, reply);
-      endDebugging(client);
+      closeAfterReply(client);
     };
     world.defer(() => dialog.run(argv, end));
     return new Block([], 0, null, () => undefined);
@@ -43,7 +43,7 @@ export function debugOnCopy(core: Core, argv: Argv, makeScripts: MakeScripts): O
       stop: (message) => dialog.stop(message),
     },
     () => {
-      endDebugging(client);
+      closeAfterReply(client);
       return late;
     },
     (resume) =>
@@ -54,7 +54,7 @@ export function debugOnCopy(core: Core, argv: Argv, makeScripts: MakeScripts): O
   );
 }
 
-function copyOf(core: Core, makeScripts: MakeScripts): Core {
+function cloneCore(core: Core, makeScripts: ScriptRunnerFactory): Core {
   const copy = new Core(core.world, core.commands, Object.assign(new Config(), core.config), core.compat);
   copy.scripts.make = () => makeScripts(copy);
   copy.serializer = createSerializer(copy);
@@ -63,16 +63,16 @@ function copyOf(core: Core, makeScripts: MakeScripts): Core {
   return copy;
 }
 
-class CopyDialog implements Dialog {
+class CopyDebugSession implements InteractiveCommand {
   readonly #client: Session;
   readonly #copy: Core;
   readonly #copySession: Session;
-  #end: (reply: Reply) => void = () => {};
+  #onFinished: (reply: Reply) => void = () => {};
 
   constructor(client: Session, copy: Core) {
     this.#client = client;
     this.#copy = copy;
-    const copySession = copy.clients.open(this.#relay());
+    const copySession = copy.clients.open(this.#createRelayPeer());
     copySession.db = copy.keyspace.databases[client.db.index] ?? copySession.db;
     copySession.resp = client.resp;
     copySession.user = client.user;
@@ -84,7 +84,7 @@ class CopyDialog implements Dialog {
   }
 
   /** Returns a peer that forwards the twin's messages to the real client. */
-  #relay(): Peer {
+  #createRelayPeer(): Peer {
     const { peer } = this.#client;
     return {
       push: (reply) => peer.push(reply),
@@ -96,7 +96,7 @@ class CopyDialog implements Dialog {
   }
 
   run(argv: Argv, end: (reply: Reply) => void): void {
-    this.#end = end;
+    this.#onFinished = end;
     const { commands, executor } = this.#copy;
     const reply = executor.execute(this.#copySession, commands.find(argv[0]), argv);
     if (reply !== undefined) this.#finish(reply);
@@ -105,7 +105,7 @@ class CopyDialog implements Dialog {
   #finish(reply: Reply): void {
     this.#client.dialog = undefined;
     this.#copy.close();
-    this.#end(reply);
+    this.#onFinished(reply);
   }
 
   stop(message: string): void {
@@ -121,18 +121,18 @@ class CopyDialog implements Dialog {
   }
 }
 
-const ignored = (): void => undefined;
+const noop = (): void => undefined;
 
 /**
  * Replication methods that do nothing on the copied engine, so that debugging doesn't affect the original engine's
  * replication.
  */
 const REPLICATION_STUBS: Partial<Replication> = {
-  beforeRequest: ignored,
-  settle: ignored,
-  dataReplaced: ignored,
-  configured: ignored,
-  close: ignored,
+  beforeRequest: noop,
+  settle: noop,
+  dataReplaced: noop,
+  configured: noop,
+  close: noop,
 };
 
 /**

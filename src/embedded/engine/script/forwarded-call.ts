@@ -12,7 +12,7 @@ import type { CompatServer } from '../../compat/compat.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { Config } from '../../core/parameter/config.ts';
-import { functionNamed } from '../../core/port/function-runner.ts';
+import { findFunction } from '../../core/port/function-runner.ts';
 import { writeRdbSync } from '../../persistence/snapshot/dataset-writer.ts';
 import { CallDirectory } from '../../scripting/debugger/call-directory.ts';
 import { ReplyDecoder } from '../../wire/reply-decoder.ts';
@@ -64,17 +64,17 @@ export function forwardCallsTo(path: string, core: Core): NonNullable<RunnerOpti
   const directory = new CallDirectory(path);
   return (call) => {
     // Taken even for a call that the debugger doesn't want, so that no later call gets its note.
-    const caller = takeCaller(call.words.argv.slice(call.words.firstKey));
-    if (!directory.wants(call.name)) return undefined;
-    const forwarded = { ...describe(core, call), caller };
-    const outcome = directory.exchange<CallOutcome>(forwarded, writeRdbSync(core));
+    const caller = takeCaller(call.scriptArgs.argv.slice(call.scriptArgs.firstKey));
+    if (!directory.shouldIntercept(call.name)) return undefined;
+    const forwarded = { ...toForwardedCall(core, call), caller };
+    const outcome = directory.sendCallAndWait<CallOutcome>(forwarded, writeRdbSync(core));
     if (outcome === undefined) return undefined;
-    return { reply: applyEffects(core, outcome.effects) ?? decode(outcome.reply) };
+    return { reply: applyEffects(core, outcome.effects) ?? decodeReply(outcome.reply) };
   };
 }
 
-function describe(core: Core, { kind, name, words, mode, random }: CalledScript): ForwardedCall {
-  const { argv, firstKey, firstArg } = words;
+function toForwardedCall(core: Core, { kind, name, scriptArgs, mode, random }: CalledScript): ForwardedCall {
+  const { argv, firstKey, firstArg } = scriptArgs;
   const { ctx } = core.executor;
   const { user } = ctx.session;
   const { release, server } = core.compat;
@@ -94,11 +94,11 @@ function describe(core: Core, { kind, name, words, mode, random }: CalledScript)
 function sourceOf({ scripts }: Core, kind: CalledScript['kind'], name: ByteString): ByteString {
   const runner = scripts.get();
   const source =
-    kind === 'script' ? runner?.sources().get(name) : functionNamed(runner?.functions, name)?.source;
+    kind === 'script' ? runner?.sources().get(name) : findFunction(runner?.functions, name)?.source;
   return source ?? EMPTY;
 }
 
-function decode(reply: ByteString): Reply {
+function decodeReply(reply: ByteString): Reply {
   const decoder = new ReplyDecoder();
   decoder.feed(Buffer.from(reply, 'latin1'));
   return decoder.next() ?? null;

@@ -4,17 +4,17 @@
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
-import type { Dialog, Session } from '../../core/client/session.ts';
+import type { InteractiveCommand, Session } from '../../core/client/session.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../../core/command/outcome.ts';
 import type { ScriptCaller } from '../../core/run/script-caller.ts';
 import { Ldb } from '../../scripting/debugger/ldb/ldb.ts';
-import { type Invocation, scriptProgram } from '../../scripting/debugger/program.ts';
+import { createScriptProgram, type Invocation } from '../../scripting/debugger/program.ts';
 
 /**
  * The debugger stops a script that runs for longer than `busy-reply-threshold` without pausing. If
  * `busy-reply-threshold` is 0, the debugger uses this limit instead.
  */
-const DEFAULT_LIMIT_MS = 5000;
+const DEFAULT_TIME_LIMIT_MS = 5000;
 
 /**
  * Debugs a script on the real data, as SCRIPT DEBUG SYNC does. `begin` throws an ErrorReply if the script can't run.
@@ -25,12 +25,12 @@ export function debugInPlace(caller: ScriptCaller, begin: () => Invocation): Out
   try {
     invocation = begin();
   } catch (thrown) {
-    if (thrown instanceof ErrorReply) endSession(client);
+    if (thrown instanceof ErrorReply) sendEndSession(client);
     throw thrown;
   }
-  const program = scriptProgram(invocation);
-  const limitMs = config['busy-reply-threshold'] || DEFAULT_LIMIT_MS;
-  const dialog = new LdbDialog(client, new Ldb(program, { host: caller }, limitMs));
+  const program = createScriptProgram(invocation);
+  const limitMs = config['busy-reply-threshold'] || DEFAULT_TIME_LIMIT_MS;
+  const dialog = new LdbDebugSession(client, new Ldb(program, { host: caller }, limitMs));
   const script = {
     kind: 'script',
     name: program.name,
@@ -40,13 +40,13 @@ export function debugInPlace(caller: ScriptCaller, begin: () => Invocation): Out
   return dialog.command(script, () => caller.leave());
 }
 
-export class LdbDialog implements Dialog {
+export class LdbDebugSession implements InteractiveCommand {
   readonly #client: Session;
   readonly #ldb: Ldb;
-  readonly #inbox: (readonly ByteString[])[] = [];
+  readonly #queuedCommands: (readonly ByteString[])[] = [];
   #hasStarted = false;
   #hasClientLeft = false;
-  #ending: string | undefined;
+  #stopMessage: string | undefined;
   #resume: (() => void) | undefined;
 
   constructor(client: Session, ldb: Ldb) {
@@ -58,7 +58,7 @@ export class LdbDialog implements Dialog {
   /** Wraps the debugging session as a command that stays unfinished until the script ends. */
   command(script: Omit<RunningScript, 'stop'>, isOver: () => void): UnfinishedCommand {
     const stop = (message: string): void => {
-      this.#ending = message;
+      this.#stopMessage = message;
       this.#wake();
     };
     return new UnfinishedCommand(
@@ -70,13 +70,13 @@ export class LdbDialog implements Dialog {
       },
       (resume) => {
         this.#resume = resume;
-        if (!this.#hasStarted || this.#inbox.length > 0) this.#wake();
+        if (!this.#hasStarted || this.#queuedCommands.length > 0) this.#wake();
       },
     );
   }
 
   hear(args: readonly ByteString[]): void {
-    this.#inbox.push(args);
+    this.#queuedCommands.push(args);
     this.#wake();
   }
 
@@ -94,16 +94,16 @@ export class LdbDialog implements Dialog {
   /** Executes one debugger command and answers it. Returns the script's reply once the script has finished. */
   #handleNextCommand(): Reply | undefined {
     const ldb = this.#ldb;
-    const args = this.#inbox.shift();
-    if (this.#ending !== undefined) ldb.end(this.#ending);
+    const args = this.#queuedCommands.shift();
+    if (this.#stopMessage !== undefined) ldb.terminate(this.#stopMessage);
     else if (this.#hasClientLeft) ldb.finish();
-    else if (!this.#hasStarted) ldb.goOn();
+    else if (!this.#hasStarted) ldb.resume();
     else if (args !== undefined) ldb.handle(args);
     this.#hasStarted = true;
     const { reply } = ldb;
     const lines = ldb.takeLines();
     if (reply === undefined) this.#client.peer.push(lines.map(asStatus));
-    else endSession(this.#client, lines);
+    else sendEndSession(this.#client, lines);
     return reply;
   }
 }
@@ -112,17 +112,17 @@ export class LdbDialog implements Dialog {
 const asStatus = (line: string): Status => new Status(bytes(line.replace(/[\r\n]/g, ' ')));
 
 /** Sends the final lines and `<endsession>`. The script's reply follows them. */
-export function endSession(client: Session, lines: readonly string[] = []): void {
+export function sendEndSession(client: Session, lines: readonly string[] = []): void {
   client.dialog = undefined;
   client.peer.push([...lines, '<endsession>'].map(asStatus));
-  endDebugging(client);
+  closeAfterReply(client);
 }
 
 /**
  * Arranges for the connection to close once the script's reply has been sent. If the script is part of a transaction,
  * the remaining commands run without the debugger.
  */
-export function endDebugging(client: Session): void {
+export function closeAfterReply(client: Session): void {
   client.debugging = undefined;
   client.hasLastReply = true;
   client.peer.close({ flush: true });

@@ -5,19 +5,19 @@
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
-import { problemOf } from '../../portable/explanation.ts';
+import { describeRuleProblem } from '../../portable/explanation.ts';
 import { predictResponse, type ScriptAction } from '../../portable/predict-response.ts';
 import type { Target } from '../../portable/target/row.ts';
-import { targetNamed, unknownTarget } from '../../portable/target/target.ts';
+import { findTarget, unknownTargetMessage } from '../../portable/target/target.ts';
 import {
   keysOf,
   rulesTriggeredByCall,
   rulesTriggeredByCommand,
   type ScriptCall,
 } from '../../portable/triggered-rules.ts';
-import { withCall } from '../../scripting/host.ts';
+import { withCallOverride } from '../../scripting/host.ts';
 import { removeMembers, type VmOptions } from '../../scripting/sandbox.ts';
-import { callReader } from './called-script.ts';
+import { createCallResolver } from './called-script.ts';
 import type { RunnerOptions } from './lua-script-runner.ts';
 
 /**
@@ -26,9 +26,9 @@ import type { RunnerOptions } from './lua-script-runner.ts';
  * @throws RangeError if `name` is unknown
  */
 export function likeRunnerOptions(name: string, core: Core, options?: VmOptions): RunnerOptions {
-  const target = targetNamed(name);
-  if (target === undefined) throw new RangeError(unknownTarget(name));
-  const read = callReader(core, (source, flags) => ({ source, flags }));
+  const target = findTarget(name);
+  if (target === undefined) throw new RangeError(unknownTargetMessage(name));
+  const read = createCallResolver(core, (source, flags) => ({ source, flags }));
   let call: ScriptCall = { declared: [] };
   let sha: string | undefined;
   return {
@@ -40,17 +40,21 @@ export function likeRunnerOptions(name: string, core: Core, options?: VmOptions)
     takeOver: (script) => {
       call = read(script)?.call ?? { declared: [] };
       sha = script.kind === 'script' ? script.name : undefined;
-      const refusal = refusalOf(target, { touched: rulesTriggeredByCall(call), flags: call.flags });
+      const refusal = checkTargetRestriction(target, {
+        touched: rulesTriggeredByCall(call),
+        flags: call.flags,
+      });
       return refusal && { reply: refusal };
     },
     aroundHost: (host) =>
-      withCall(host, (argv, resp, known) => {
+      withCallOverride(host, (argv, resp, known) => {
         const command = argv[0] as ByteString;
         const keys = keysOf(core.commands.find(command), argv);
         const touched = rulesTriggeredByCommand(call, { argv, keys });
         const reply =
-          refusalOf(target, { command, touched, flags: call.flags, sha }) ?? host.call(argv, resp, known);
-        return command.toLowerCase() === 'info' ? withoutFields(reply, target.missingInfo) : reply;
+          checkTargetRestriction(target, { command, touched, flags: call.flags, sha }) ??
+          host.call(argv, resp, known);
+        return command.toLowerCase() === 'info' ? withoutFields(reply, target.missingInfoFields) : reply;
       }),
   };
 }
@@ -61,19 +65,19 @@ function withoutFields(reply: Reply, fields: readonly string[] = []): Reply {
   return new Verbatim(bytes(reply.text.replace(new RegExp(`^(${fields.join('|')}):.*\r\n`, 'gm'), '')));
 }
 
-function refusalOf(target: Target, action: ScriptAction): ErrorReply | undefined {
+function checkTargetRestriction(target: Target, action: ScriptAction): ErrorReply | undefined {
   const { verdict, rule, reply } = predictResponse(target, action);
   const isRefused = verdict === 'fails' || verdict === 'some-nodes' || rule === 'no-cluster';
   if (!isRefused || rule === undefined) return undefined;
   if (reply !== undefined) return new ErrorReply(/^[A-Z]+ /.test(reply) ? reply : `ERR ${reply}`);
   return new ErrorReply(
     rule === 'command'
-      ? `ERR ${target.text} does not let scripts call ${action.command?.toUpperCase()}`
-      : `ERR ${target.text} refuses this: ${problemOf(rule)}`,
+      ? `ERR ${target.displayName} does not let scripts call ${action.command?.toUpperCase()}`
+      : `ERR ${target.displayName} refuses this: ${describeRuleProblem(rule)}`,
   );
 }
 
 /** Returns the members of Lua's `redis` table that the target lacks. */
-function missingRedisMembers({ members = [] }: Target): readonly string[] {
+function missingRedisMembers({ missingRedisMembers: members = [] }: Target): readonly string[] {
   return members.flatMap(([names, { verdict }]) => (verdict === 'fails' ? names.split(' ') : []));
 }

@@ -16,11 +16,11 @@ import type { Context } from '../../core/run/context.ts';
 import { ScriptCaller } from '../../core/run/script-caller.ts';
 import type { Server } from '../../core/run/server.ts';
 import { dialectOf } from '../../persistence/value/rdb-version.ts';
-import { type LibraryWriter, libraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';
+import { createLibraryWriter, type LibraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';
 import { clusterPolicyOf, oomPolicyOf } from '../../scripting/flag.ts';
-import { Functions } from '../../scripting/function/functions.ts';
+import { FunctionRegistry } from '../../scripting/function/functions.ts';
 import type { FunctionLibrary, LibraryFunction } from '../../scripting/function/library.ts';
-import { Scripts } from '../../scripting/run/scripts.ts';
+import { ScriptRegistry } from '../../scripting/run/scripts.ts';
 import { SlicedRun } from '../../scripting/run/sliced-run.ts';
 import type { VmOptions } from '../../scripting/sandbox.ts';
 import type { Script } from '../../scripting/script-cache.ts';
@@ -28,19 +28,21 @@ import { unexpectedFlag } from '../../scripting/shebang.ts';
 import { debugOnCopy } from './copy-dialog.ts';
 import { debugInPlace } from './ldb-dialog.ts';
 
-const NOT_READ_ONLY = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
-const READ_ONLY: ScriptMode = { readonly: true };
-const NO_CLUSTER = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
+const WRITE_FLAG_IN_READ_ONLY_CALL = new ErrorReply(
+  'ERR Can not execute a script with write flag using *_ro command.',
+);
+const READ_ONLY_MODE: ScriptMode = { readonly: true };
+const NO_CLUSTER_FLAG_ERROR = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 
 /** A script or function that has passed all checks and is about to run. */
 export interface CalledScript {
   readonly kind: RunningScript['kind'];
   /** The SHA1 of a script, or the name of a function. */
   readonly name: ByteString;
-  readonly words: ScriptArguments;
+  readonly scriptArgs: ScriptArguments;
   readonly mode: ScriptMode;
   /** The generator of math.random. */
-  readonly random: Scripts['random'];
+  readonly random: ScriptRegistry['random'];
 }
 
 export interface RunnerOptions extends VmOptions {
@@ -61,44 +63,44 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
   const { ctx } = core.executor;
   const caller = new ScriptCaller(core, ctx);
   const host = options.aroundHost?.(caller) ?? caller;
-  const scripts = new Scripts(host, core.compat.keptEvalScripts, options);
+  const scripts = new ScriptRegistry(host, core.compat.keptEvalScripts, options);
   const { random } = scripts;
   const { takeOver } = options;
 
-  function run(script: Script, words: ScriptArguments, mode: ScriptMode): Outcome {
+  function run(script: Script, scriptArgs: ScriptArguments, mode: ScriptMode): Outcome {
     const { terms } = ctx.session;
     // Check `allow-key-locking` on every run, because an Upstash client may have cached a script that this client isn't
     // allowed to use.
     if (script.locksKeys && !options.acceptsKeyLocking()) return unexpectedFlag('allow-key-locking');
-    const refusal = enter(caller, script, words, mode);
+    const refusal = enterScript(caller, script, scriptArgs, mode);
     if (refusal !== undefined) return refusal;
     let outcome: Reply | SlicedRun;
     try {
-      const taken = takeOver?.({ kind: 'script', name: script.sha(), words, mode, random });
-      outcome = taken === undefined ? scripts.run(script, words, terms) : taken.reply;
+      const taken = takeOver?.({ kind: 'script', name: script.sha(), scriptArgs, mode, random });
+      outcome = taken === undefined ? scripts.run(script, scriptArgs, terms) : taken.reply;
     } catch (defect) {
       caller.leave();
       throw defect;
     }
     if (outcome instanceof SlicedRun)
       return toUnfinishedCommand(caller, { kind: 'script', name: script.sha(), run: outcome });
-    leave(caller, words.argv);
+    leaveScript(caller, scriptArgs.argv);
     return outcome;
   }
 
-  const functions = new Functions(host, scripts.random, options);
+  const functions = new FunctionRegistry(host, scripts.random, options);
   return {
-    functions: functionRunner(core, caller, functions, (call) => takeOver?.({ ...call, random })),
-    eval: (source, words, mode) => run(scripts.fromSource(source), words, mode),
+    functions: createFunctionRunner(core, caller, functions, (call) => takeOver?.({ ...call, random })),
+    eval: (source, words, mode) => run(scripts.getOrCompile(source), words, mode),
     evalSha: (sha, words, mode) => run(scripts.fromSha(sha), words, mode),
     debug(argv, words, mode) {
-      const refusal = errorBeforeDebugging(ctx, () => scripts.fromSource(argv[1] ?? EMPTY));
+      const refusal = checkBeforeDebugging(ctx, () => scripts.getOrCompile(argv[1] ?? EMPTY));
       if (refusal !== undefined) return refusal;
       if (ctx.session.debugging === 'copy') return debugOnCopy(core, argv, luaScriptRunner);
       return debugInPlace(caller, () => {
         const called = words();
-        const script = scripts.fromSource(argv[1] ?? EMPTY);
-        const refusal = enter(caller, script, called, mode);
+        const script = scripts.getOrCompile(argv[1] ?? EMPTY);
+        const refusal = enterScript(caller, script, called, mode);
         if (refusal !== undefined) throw refusal;
         return { source: script.source, words: called, random: scripts.random.state };
       });
@@ -107,7 +109,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
     load: (source) => scripts.load(source).sha(),
     exists: (sha) => scripts.has(sha),
     flush: () => scripts.flush(),
-    rest: () => scripts.rest(),
+    rest: () => scripts.hideAll(),
     sources: () => scripts.sources(),
     usage: () => scripts.usage,
   };
@@ -128,7 +130,7 @@ function withLockedKeys(mode: ScriptMode, { argv, firstKey, firstArg }: ScriptAr
 }
 
 /** Prepares `caller` to run a script. Returns an error if the script isn't allowed to run. */
-function enter(
+function enterScript(
   caller: ScriptCaller,
   script: Script,
   words: ScriptArguments,
@@ -136,14 +138,14 @@ function enter(
 ): ErrorReply | undefined {
   const { ctx } = caller;
   const { server } = ctx;
-  if (server.cluster !== undefined && script.inCluster === 'refuse') return NO_CLUSTER;
-  if (script.whenShortOfMemory === 'refuse' && !server.memory.admits(words.argv)) return OUT_OF_MEMORY;
-  const refusal = errorForRole(server, ctx.session, script);
+  if (server.cluster !== undefined && script.clusterPolicy === 'refuse') return NO_CLUSTER_FLAG_ERROR;
+  if (script.oomPolicy === 'refuse' && !server.memory.admits(words.argv)) return OUT_OF_MEMORY;
+  const refusal = checkFlagsForRole(server, ctx.session, script);
   if (refusal !== undefined) return refusal;
-  if (mode.readonly && script.mayWrite) return NOT_READ_ONLY;
-  const own = script.isReadonly ? READ_ONLY : modeOf(script.whenShortOfMemory, mode);
+  if (mode.readonly && script.mayWrite) return WRITE_FLAG_IN_READ_ONLY_CALL;
+  const own = script.isReadonly ? READ_ONLY_MODE : withOomPolicy(script.oomPolicy, mode);
   caller.enter(
-    withSlotRestriction(server, script.inCluster, script.locksKeys ? withLockedKeys(own, words) : own),
+    withSlotRestriction(server, script.clusterPolicy, script.locksKeys ? withLockedKeys(own, words) : own),
   );
   return undefined;
 }
@@ -152,7 +154,7 @@ function enter(
  * Returns the error if the script's flags don't allow it to run on a replica, or on a master with too few replicas. In
  * a cluster, a replica redirects the client to its master.
  */
-function errorForRole(
+function checkFlagsForRole(
   { cluster, executor: { mayRefuse }, replication: { used: replication } }: Server,
   { routing }: Session,
   script: Pick<Script, 'mayWrite' | 'allowsStale'>,
@@ -165,31 +167,31 @@ function errorForRole(
 }
 
 /**
- * Runs the `errorForRole` check before a debugging session starts. Compile errors are left for the debugger to report.
+ * Runs the `checkFlagsForRole` check before a debugging session starts. Compile errors are left for the debugger to report.
  */
-function errorBeforeDebugging({ server, session }: Context, find: () => Script): ErrorReply | undefined {
+function checkBeforeDebugging({ server, session }: Context, find: () => Script): ErrorReply | undefined {
   if (!server.executor.mayRefuse) return undefined;
   try {
-    return errorForRole(server, session, find());
+    return checkFlagsForRole(server, session, find());
   } catch (thrown) {
     if (thrown instanceof ErrorReply) return undefined;
     throw thrown;
   }
 }
 
-function modeOf(oomPolicyOf: Script['whenShortOfMemory'], mode: ScriptMode): ScriptMode {
+function withOomPolicy(oomPolicyOf: Script['oomPolicy'], mode: ScriptMode): ScriptMode {
   return oomPolicyOf === 'allow' ? { ...mode, allowsOom: true } : mode;
 }
 
 /** Whether the script or function that a command calls has declared that it writes. */
 function declaresWrites(
-  { scripts, functions }: { readonly scripts: Scripts; readonly functions: Functions },
+  { scripts, functions }: { readonly scripts: ScriptRegistry; readonly functions: FunctionRegistry },
   command: string,
   called: ByteString,
 ): boolean | undefined {
   if (!command.startsWith('fcall'))
     return declaredWriteFlag(() =>
-      command.startsWith('evalsha') ? scripts.fromSha(called) : scripts.fromSource(called),
+      command.startsWith('evalsha') ? scripts.fromSha(called) : scripts.getOrCompile(called),
     );
   const fn = functions.find(called);
   return fn && !fn.flags.has('no-writes');
@@ -207,7 +209,7 @@ function declaredWriteFlag(find: () => Script): boolean | undefined {
 }
 
 /** Cleans up after a script that finished without being suspended, and reports its duration if it was timed. */
-function leave(caller: ScriptCaller, argv: readonly ByteString[]): void {
+function leaveScript(caller: ScriptCaller, argv: readonly ByteString[]): void {
   caller.leave();
   const { ctx } = caller;
   if (ctx.scriptSinceMs !== undefined) ctx.server.observer.recordScriptDuration(ctx, argv, ctx.scriptSinceMs);
@@ -216,68 +218,68 @@ function leave(caller: ScriptCaller, argv: readonly ByteString[]): void {
 /** Restricts the script to one hash slot on a cluster, unless its flags allow more. */
 function withSlotRestriction(
   { cluster }: Server,
-  allowed: Script['inCluster'],
+  allowed: Script['clusterPolicy'],
   mode: ScriptMode,
 ): ScriptMode {
   return cluster !== undefined && allowed === 'one slot' ? { ...mode, staysInSlot: true } : mode;
 }
 
-function functionRunner(
+function createFunctionRunner(
   core: Core,
   caller: ScriptCaller,
-  functions: Functions,
+  functions: FunctionRegistry,
   takeOver: (call: Omit<CalledScript, 'random'>) => { readonly reply: Reply } | undefined,
 ): FunctionRunner {
   let write: LibraryWriter | undefined;
   return {
     libraries: () => functions.libraries,
-    usage: () => ({ count: functions.count, ...sizeOf(functions.libraries) }),
+    usage: () => ({ count: functions.count, ...measureLibraries(functions.libraries) }),
     has: (name) => functions.find(name) !== undefined,
-    call(name, words, mode) {
+    call(name, scriptArgs, mode) {
       const { ctx } = caller;
       const fn = functions.find(name) as LibraryFunction;
       const isReadonly = fn.flags.has('no-writes');
       const whenShort = oomPolicyOf(fn.flags);
       const slots = clusterPolicyOf(fn.flags);
-      if (core.cluster !== undefined && slots === 'refuse') return NO_CLUSTER;
-      if (whenShort === 'refuse' && !core.memory.admits(words.argv)) return OUT_OF_MEMORY;
-      const refusal = errorForRole(core, ctx.session, {
+      if (core.cluster !== undefined && slots === 'refuse') return NO_CLUSTER_FLAG_ERROR;
+      if (whenShort === 'refuse' && !core.memory.admits(scriptArgs.argv)) return OUT_OF_MEMORY;
+      const refusal = checkFlagsForRole(core, ctx.session, {
         mayWrite: !isReadonly,
         allowsStale: fn.flags.has('allow-stale'),
       });
       if (refusal !== undefined) return refusal;
       // Upstash runs any function with FCALL_RO, and rejects only its writes.
-      if (mode.readonly && !isReadonly && !ctx.session.isUpstash) return NOT_READ_ONLY;
+      if (mode.readonly && !isReadonly && !ctx.session.isUpstash) return WRITE_FLAG_IN_READ_ONLY_CALL;
       const { terms } = ctx.session;
-      const own = isReadonly ? READ_ONLY : modeOf(whenShort, mode);
+      const own = isReadonly ? READ_ONLY_MODE : withOomPolicy(whenShort, mode);
       caller.enter(
         withSlotRestriction(
           core,
           slots,
-          fn.flags.has('allow-key-locking') ? withLockedKeys(own, words) : own,
+          fn.flags.has('allow-key-locking') ? withLockedKeys(own, scriptArgs) : own,
         ),
       );
       let outcome: Reply | SlicedRun | undefined;
       try {
-        const taken = takeOver({ kind: 'function', name: fn.name, words, mode });
-        outcome = taken === undefined ? functions.call(fn, words, terms) : taken.reply;
+        const taken = takeOver({ kind: 'function', name: fn.name, scriptArgs, mode });
+        outcome = taken === undefined ? functions.call(fn, scriptArgs, terms) : taken.reply;
         if (!(outcome instanceof SlicedRun)) return outcome;
         return toUnfinishedCommand(caller, { kind: 'function', name: fn.name, run: outcome });
       } finally {
-        if (!(outcome instanceof SlicedRun)) leave(caller, words.argv);
+        if (!(outcome instanceof SlicedRun)) leaveScript(caller, scriptArgs.argv);
       }
     },
     load: (source, options) => functions.load(source, { ...options, isStored: core.keyspace.isReplaying }),
     delete: (name) => functions.delete(name),
     flush: () => functions.flush(),
-    dump: () => (write ??= libraryWriter(dialectOf(core)))(sourcesOf(functions.libraries)),
+    dump: () => (write ??= createLibraryWriter(dialectOf(core)))(sourcesOf(functions.libraries)),
     restore: (payload, policy, { isStored = core.keyspace.isReplaying } = {}) =>
       functions.restore(readLibraries(payload, dialectOf(core)), policy, { isStored }),
     copyFrom: (other) => functions.restore(sourcesOf(other.libraries()), 'flush', { isStored: true }),
   };
 }
 
-function sizeOf(libraries: Iterable<FunctionLibrary>): { libraries: number; bytes: number } {
+function measureLibraries(libraries: Iterable<FunctionLibrary>): { libraries: number; bytes: number } {
   let count = 0;
   let size = 0;
   for (const { name, source } of libraries) {

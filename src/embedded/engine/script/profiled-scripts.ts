@@ -9,7 +9,11 @@ import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
  * Creates a script runner with the profiler attached.
  * @param options the runner's other options
  */
-export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: RunnerOptions): ScriptRunner {
+export function createProfilingRunner(
+  core: Core,
+  profiler: ScriptProfiler,
+  options?: RunnerOptions,
+): ScriptRunner {
   const runner = luaScriptRunner(core, {
     ...options,
     onVm: (vm) => {
@@ -17,11 +21,11 @@ export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: 
       vm.addProbe(profiler);
     },
     takeOver: (call) => options?.takeOver?.(call),
-    aroundHost: (host) => profiler.around(options?.aroundHost?.(host) ?? host),
+    aroundHost: (host) => profiler.wrapHost(options?.aroundHost?.(host) ?? host),
   });
   const { functions } = runner;
   const timed = (run: () => Outcome): Outcome => {
-    profiler.count();
+    profiler.recordRun();
     return inSlices(profiler.time(run));
   };
   /** Profiles a long-running script one time slice at a time, so that other work between the slices isn't counted. */

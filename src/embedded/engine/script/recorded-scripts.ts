@@ -3,16 +3,20 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { UsageRecorder } from '../../portable/record/usage-recorder.ts';
-import { withCall } from '../../scripting/host.ts';
-import { callReader } from './called-script.ts';
+import { withCallOverride } from '../../scripting/host.ts';
+import { createCallResolver } from './called-script.ts';
 import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
 /**
  * Creates a script runner with the recorder attached.
  * @param options the runner's other options
  */
-export function recordedScripts(core: Core, recorder: UsageRecorder, options?: RunnerOptions): ScriptRunner {
-  const read = callReader(core, (source, flags) => recorder.scriptOf(source, flags));
+export function createRecordingRunner(
+  core: Core,
+  recorder: UsageRecorder,
+  options?: RunnerOptions,
+): ScriptRunner {
+  const read = createCallResolver(core, (source, flags) => recorder.getScriptState(source, flags));
   let called: ReturnType<typeof read>;
   return luaScriptRunner(core, {
     ...options,
@@ -27,7 +31,7 @@ export function recordedScripts(core: Core, recorder: UsageRecorder, options?: R
     },
     aroundHost: (inner) => {
       const host = options?.aroundHost?.(inner) ?? inner;
-      return withCall(host, (argv, resp, known) => {
+      return withCallOverride(host, (argv, resp, known) => {
         if (called !== undefined)
           recorder.addCommand(called, argv, core.commands.find(argv[0] as ByteString));
         return host.call(argv, resp, known);

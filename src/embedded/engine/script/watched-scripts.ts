@@ -6,15 +6,15 @@ import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { recorderFor } from '../../portable/record/usage-directory.ts';
 import type { ScriptCounter } from '../../scripting/coverage/script-counter.ts';
-import { profilerFor } from '../../scripting/profile/profile-directory.ts';
+import { getSharedProfiler } from '../../scripting/profile/profile-directory.ts';
 import { coverageOptions } from '../option/coverage-option.ts';
 import type { EngineOptions } from '../option/engine-option.ts';
 import { callRecorderFor } from './call-recorder.ts';
 import { forwardCallsTo } from './forwarded-call.ts';
 import { likeRunnerOptions } from './like-option.ts';
 import { luaScriptRunner } from './lua-script-runner.ts';
-import { profiledScripts } from './profiled-scripts.ts';
-import { recordedScripts } from './recorded-scripts.ts';
+import { createProfilingRunner } from './profiled-scripts.ts';
+import { createRecordingRunner } from './recorded-scripts.ts';
 
 /** The environment variable that names the directory for profiles. */
 export const PROFILE_DIRECTORY_ENV = 'TIDELOCK_PROFILE';
@@ -45,8 +45,8 @@ export function scriptRunner(
   const fuzzed = process.env[FUZZ_DIRECTORY_ENV] ?? '';
   if (fuzzed !== '') return callRecorderFor(fuzzed).scriptRunner(core, options);
   const uses = process.env[PORTABLE_DIRECTORY_ENV] ?? '';
-  if (uses !== '') return recordedScripts(core, recorderFor(uses), options);
+  if (uses !== '') return createRecordingRunner(core, recorderFor(uses), options);
   return directory === ''
     ? luaScriptRunner(core, options)
-    : profiledScripts(core, profilerFor(directory), options);
+    : createProfilingRunner(core, getSharedProfiler(directory), options);
 }

@@ -8,48 +8,48 @@ import { command } from '../../core/run/handler.ts';
 import { formatJson } from '../value/format.ts';
 import { cloneJson, type Json } from '../value/json.ts';
 import { parseJson } from '../value/parse.ts';
-import { type Expansion, expand, FORMAT_IN_RESP2, WRONG_FORMAT } from './get.ts';
+import { type ExpandFormat, FORMAT_IN_RESP2, toExpandedReply, WRONG_FORMAT } from './get.ts';
 import {
   checkGrowthLimits,
-  growRow,
+  denyOomWriteSpec,
   indexArg,
   maxDepthOf,
-  missingPath,
+  missingPathError,
   pathArg,
-  resultsFor,
+  replyForPath,
   updateEach,
-  writeRow,
+  writeSpec,
 } from './shared.ts';
 
 const OUT_OF_BOUNDS = new ErrorReply('ERR index out of bounds');
-const LEGACY_EXPANSION = new ErrorReply('Legacy paths are supported only with FORMAT STRINGS');
+const LEGACY_PATH_FORMAT_ERROR = new ErrorReply('Legacy paths are supported only with FORMAT STRINGS');
 
 const isArray = (value: Json): value is Json[] => Array.isArray(value);
 
 export const arrappend = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.arrappend',
     summary: 'Appends JSON values to the arrays at a path.',
     arity: -4,
     syntax: 'key path value ...',
   },
-  (ctx, argv) => insert(ctx, argv, undefined),
+  (ctx, argv) => insertIntoArrays(ctx, argv, undefined),
 );
 
 export const arrinsert = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.arrinsert',
     summary: 'Inserts JSON values into the arrays at a path, before an index.',
     arity: -5,
     syntax: 'key path index value ...',
   },
-  (ctx, argv) => insert(ctx, argv, indexArg(argv[3])),
+  (ctx, argv) => insertIntoArrays(ctx, argv, indexArg(argv[3])),
 );
 
 /** @param index where to insert, or undefined to append */
-function insert(ctx: Context, argv: Argv<-4>, index: number | undefined): Reply {
+function insertIntoArrays(ctx: Context, argv: Argv<-4>, index: number | undefined): Reply {
   const path = pathArg(ctx, argv[2]);
   const parsed = argv.slice(index === undefined ? 3 : 4).map((text) => parseJson(text));
   const results = updateEach(
@@ -58,7 +58,8 @@ function insert(ctx: Context, argv: Argv<-4>, index: number | undefined): Reply 
     {
       event: index === undefined ? 'json.arrappend' : 'json.arrinsert',
       accepts: isArray,
-      missing: () => missingPath(ctx, index === undefined ? path.given : path.text, 'not an array'),
+      noMatchError: () =>
+        missingPathError(ctx, index === undefined ? path.originalText : path.jsonPath, 'not an array'),
       check: (document, matches) => {
         if (matches.some(({ value }) => Math.abs(index ?? 0) > (value as Json[]).length)) throw OUT_OF_BOUNDS;
         const bytes = matches.length * parsed.reduce((sum, each) => sum + each.bytes, 0);
@@ -75,12 +76,12 @@ function insert(ctx: Context, argv: Argv<-4>, index: number | undefined): Reply 
       },
     },
   );
-  return resultsFor(path, results);
+  return replyForPath(path, results);
 }
 
 export const arrpop = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'json.arrpop',
     summary: 'Removes an element from the arrays at a path, by default the last one, and returns it.',
     arity: -2,
@@ -93,7 +94,7 @@ export const arrpop = command(
     const rest = argv.slice(format === undefined ? 2 : 4);
     const [given, indexText] = rest;
     const path = pathArg(ctx, given);
-    if (path.isLegacy && expansion !== undefined) throw LEGACY_EXPANSION;
+    if (path.isLegacy && expansion !== undefined) throw LEGACY_PATH_FORMAT_ERROR;
     // As in Redis, an invalid index means the last element.
     const index = Number((indexText === undefined ? undefined : parseInt64(indexText)) ?? -1);
     const popped = updateEach(
@@ -102,7 +103,7 @@ export const arrpop = command(
       {
         event: 'json.arrpop',
         accepts: isArray,
-        missing: () => missingPath(ctx, path.text, 'not an array'),
+        noMatchError: () => missingPathError(ctx, path.jsonPath, 'not an array'),
         apply: (document, array) =>
           array.length === 0 ? null : document.remove(array, clampIndex(index, array), 1),
       },
@@ -113,13 +114,13 @@ export const arrpop = command(
     const replies = popped.map((removed) => {
       if (removed === null) return null;
       const value = removed[0] as Json;
-      return expansion === undefined ? formatJson(value) : expand(value, expansion);
+      return expansion === undefined ? formatJson(value) : toExpandedReply(value, expansion);
     });
-    return resultsFor(path, replies);
+    return replyForPath(path, replies);
   },
 );
 
-function parseFormat({ resp, keyspace }: Context, format: string): Expansion | undefined {
+function parseFormat({ resp, keyspace }: Context, format: string): ExpandFormat | undefined {
   if (format !== 'STRINGS' && format !== 'EXPAND' && format !== 'EXPAND1') throw WRONG_FORMAT;
   // tidelock 0.3 propagated the option.
   if (resp === 2 && !keyspace.isReplaying) throw FORMAT_IN_RESP2;
@@ -133,7 +134,7 @@ export function clampIndex(index: number, { length }: readonly Json[]): number {
 
 export const arrtrim = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'json.arrtrim',
     summary: 'Trims the arrays at a path to an inclusive range of indexes.',
     arity: -5,
@@ -148,7 +149,7 @@ export const arrtrim = command(
       {
         event: 'json.arrtrim',
         accepts: isArray,
-        missing: () => missingPath(ctx, path.text, 'not an array'),
+        noMatchError: () => missingPathError(ctx, path.jsonPath, 'not an array'),
         apply: (document, array) => {
           const first = start >= array.length ? array.length : clampIndex(start, array);
           document.remove(array, clampIndex(stop, array) + 1, array.length);
@@ -157,6 +158,6 @@ export const arrtrim = command(
         },
       },
     );
-    return resultsFor(path, results);
+    return replyForPath(path, results);
   },
 );

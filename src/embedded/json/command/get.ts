@@ -11,7 +11,7 @@ import { command } from '../../core/run/handler.ts';
 import { BYTES_PER_ELEMENT } from '../../keyspace/value/value.ts';
 import type { Path } from '../path/parse-path.ts';
 import { JsonDocument } from '../value/document.ts';
-import { COMPACT, formatReply, type Layout } from '../value/format.ts';
+import { COMPACT_LAYOUT, formatReply, type Layout } from '../value/format.ts';
 import {
   deepBytes,
   isInteger,
@@ -22,17 +22,24 @@ import {
   numericValue,
 } from '../value/json.ts';
 import { Members } from '../value/members.ts';
-import { firstValue, missingPath, pathArg, readDocument, readRow, selectValues } from './shared.ts';
+import {
+  firstValue,
+  lookUpDocumentForRead,
+  missingPathError,
+  pathArg,
+  readSpec,
+  selectValues,
+} from './shared.ts';
 
 export const WRONG_FORMAT = new ErrorReply('ERR wrong reply format');
 export const FORMAT_IN_RESP2 = new ErrorReply('ERR FORMAT argument is not supported on RESP2');
 
 /** The FORMAT options that return RESP3 types instead of text. EXPAND1 does so only for numbers, booleans and null. */
-export type Expansion = 'EXPAND' | 'EXPAND1';
+export type ExpandFormat = 'EXPAND' | 'EXPAND1';
 
 export const get = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.get',
     summary: 'Returns the JSON text of the values at one or more paths.',
     arity: -2,
@@ -42,18 +49,20 @@ export const get = command(
   },
   (ctx, argv) => {
     const { paths, layout, expansion } = parseGet(ctx, argv);
-    const document = readDocument(ctx, argv[1]);
+    const document = lookUpDocumentForRead(ctx, argv[1]);
     if (document === undefined) return null;
     if (expansion !== undefined)
       return paths.map((path) =>
         path.isValid
           ? ensureMemoryFor(ctx, selectValues(document, path)).map((value) =>
-              expand(value, expansion, layout),
+              toExpandedReply(value, expansion, layout),
             )
           : [],
       );
     return formatReply(
-      paths.length === 1 ? resultOf(ctx, document, paths[0] as Path) : resultsByPath(ctx, document, paths),
+      paths.length === 1
+        ? evaluatePath(ctx, document, paths[0] as Path)
+        : resultsByPath(ctx, document, paths),
       layout,
     );
   },
@@ -62,14 +71,14 @@ export const get = command(
 interface GetOptions {
   readonly paths: readonly Path[];
   readonly layout: Layout;
-  readonly expansion: Expansion | undefined;
+  readonly expansion: ExpandFormat | undefined;
 }
 
 function parseGet(ctx: Context, argv: Argv): GetOptions {
   const { resp } = ctx;
   const paths: Path[] = [];
-  let layout = COMPACT;
-  let expansion: Expansion | undefined;
+  let layout = COMPACT_LAYOUT;
+  let expansion: ExpandFormat | undefined;
   for (let at = 2; at < argv.length; at++) {
     const argument = arg(argv, at);
     const option = /^(indent|newline|space|format|noescape)$/i.test(argument)
@@ -88,7 +97,7 @@ function parseGet(ctx: Context, argv: Argv): GetOptions {
   return { paths: paths.length === 0 ? [pathArg(ctx)] : paths, layout, expansion };
 }
 
-function resultOf(ctx: Context, document: JsonDocument, path: Path): Json {
+function evaluatePath(ctx: Context, document: JsonDocument, path: Path): Json {
   return path.isLegacy ? firstValue(ctx, document, path) : selectValues(document, path);
 }
 
@@ -98,15 +107,15 @@ function resultsByPath(ctx: Context, document: JsonDocument, paths: readonly Pat
   const results: JsonObject = new Members();
   for (const path of paths.filter(({ isValid }) => isValid)) {
     const values = selectValues(document, path);
-    if (areLegacy && values.length === 0) throw missingPath(ctx, path.given);
-    results.set(path.given, areLegacy ? (values[0] as Json) : values);
+    if (areLegacy && values.length === 0) throw missingPathError(ctx, path.originalText);
+    results.set(path.originalText, areLegacy ? (values[0] as Json) : values);
   }
   return results;
 }
 
 export const mget = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.mget',
     summary: 'Returns the JSON text of the values at a path in several documents.',
     arity: -3,
@@ -141,18 +150,18 @@ export function numberReply(number: JsonNumber): Reply {
     : new Double(Number(value), formatShortest(Number(value)));
 }
 
-export function expand(value: Json, expansion: Expansion, layout = COMPACT): Reply {
+export function toExpandedReply(value: Json, expansion: ExpandFormat, layout = COMPACT_LAYOUT): Reply {
   if (value === null || typeof value === 'boolean') return value;
   if (isNumber(value)) return numberReply(value);
   if (expansion === 'EXPAND1') return formatReply(value, layout);
   if (typeof value === 'string') return value;
-  if (Array.isArray(value)) return value.map((element) => expand(element, expansion));
-  return new MapReply([...value].flatMap(([name, member]) => [name, expand(member, expansion)]));
+  if (Array.isArray(value)) return value.map((element) => toExpandedReply(element, expansion));
+  return new MapReply([...value].flatMap(([name, member]) => [name, toExpandedReply(member, expansion)]));
 }
 
 export const resp = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.resp',
     summary: 'Returns the JSON values at a path as nested RESP arrays.',
     arity: -2,
@@ -161,7 +170,7 @@ export const resp = command(
   },
   (ctx, [, key, given]) => {
     const path = pathArg(ctx, given);
-    const document = readDocument(ctx, key);
+    const document = lookUpDocumentForRead(ctx, key);
     if (document === undefined) return null;
     const replies = ensureMemoryFor(
       ctx,

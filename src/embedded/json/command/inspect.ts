@@ -20,80 +20,80 @@ import { clampIndex } from './array.ts';
 import {
   firstValue,
   indexArg,
-  missingPath,
+  lookUpDocumentForRead,
+  missingPathError,
   NO_KEY,
   pathArg,
-  readDocument,
-  readRow,
+  readSpec,
   selectValues,
-  wrongValueType,
+  wrongValueTypeError,
 } from './shared.ts';
 
 /** A command of the form `JSON.NAME key [path]`. */
-interface Inspection extends Pick<CommandSpec, 'name' | 'summary'> {
+interface InspectCommandSpec extends Pick<CommandSpec, 'name' | 'summary'> {
   /** Describes a value, or returns null if it has another type. */
   readonly describe: (value: Json) => Reply;
   /** The error for a JSONPath if the key doesn't exist. A legacy path gets null. */
-  readonly noKey: (ctx: Context, path: Path) => ErrorReply;
+  readonly noKeyError: (ctx: Context, path: Path) => ErrorReply;
   /** The error for a legacy path without a match. Without it, the reply is null. */
   readonly noMatch?: (ctx: Context, path: Path) => ErrorReply;
   /** The error for a legacy path whose match has another type. */
-  readonly otherType: (ctx: Context, path: Path, value: Json) => ErrorReply;
+  readonly wrongTypeError: (ctx: Context, path: Path, value: Json) => ErrorReply;
 }
 
-const INSPECTIONS: readonly Inspection[] = [
+const INSPECT_COMMAND_SPECS: readonly InspectCommandSpec[] = [
   {
     name: 'json.strlen',
     summary: 'Returns the length in bytes of the JSON strings at a path.',
     describe: (value) => (typeof value === 'string' ? value.length : null),
-    noKey: () => NO_KEY,
-    noMatch: (ctx, { text }) => missingPath(ctx, text),
-    otherType: (ctx, _, value) => wrongValueType(ctx, 'string', typeOfJson(value)),
+    noKeyError: () => NO_KEY,
+    noMatch: (ctx, { jsonPath }) => missingPathError(ctx, jsonPath),
+    wrongTypeError: (ctx, _, value) => wrongValueTypeError(ctx, 'string', typeOfJson(value)),
   },
   {
     name: 'json.arrlen',
     summary: 'Returns the length of the arrays at a path.',
     describe: (value) => (Array.isArray(value) ? value.length : null),
-    noKey: () => NO_KEY,
-    noMatch: (ctx, { given }) => missingPath(ctx, given),
-    otherType: (ctx, { given }) => missingPath(ctx, given, 'not an array'),
+    noKeyError: () => NO_KEY,
+    noMatch: (ctx, { originalText }) => missingPathError(ctx, originalText),
+    wrongTypeError: (ctx, { originalText }) => missingPathError(ctx, originalText, 'not an array'),
   },
   {
     name: 'json.objlen',
     summary: 'Returns the number of members of the objects at a path.',
     describe: (value) => (value instanceof Members ? value.size : null),
-    noKey: (ctx, { text }) => missingPath(ctx, text, 'not an object'),
-    otherType: (ctx, _, value) => wrongValueType(ctx, 'object', typeOfJson(value)),
+    noKeyError: (ctx, { jsonPath }) => missingPathError(ctx, jsonPath, 'not an object'),
+    wrongTypeError: (ctx, _, value) => wrongValueTypeError(ctx, 'object', typeOfJson(value)),
   },
   {
     name: 'json.objkeys',
     summary: 'Returns the member names of the objects at a path.',
     describe: (value) => (value instanceof Members ? value.keys() : null),
-    noKey: () => NO_KEY,
-    otherType: (ctx, { text }) => missingPath(ctx, text, 'not an object'),
+    noKeyError: () => NO_KEY,
+    wrongTypeError: (ctx, { jsonPath }) => missingPathError(ctx, jsonPath, 'not an object'),
   },
 ];
 
-export const inspectionCommands: readonly Command[] = INSPECTIONS.map(
-  ({ name, summary, describe, noKey, noMatch, otherType }) =>
+export const inspectionCommands: readonly Command[] = INSPECT_COMMAND_SPECS.map(
+  ({ name, summary, describe, noKeyError, noMatch, wrongTypeError }) =>
     command(
-      { ...readRow, name, summary, arity: -2, syntax: 'key [path]', reply: 'other?' },
+      { ...readSpec, name, summary, arity: -2, syntax: 'key [path]', reply: 'other?' },
       (ctx, [, key, given]) => {
         const path = pathArg(ctx, given);
-        const document = readDocument(ctx, key);
-        if (document === undefined) return path.isLegacy ? null : noKey(ctx, path);
+        const document = lookUpDocumentForRead(ctx, key);
+        if (document === undefined) return path.isLegacy ? null : noKeyError(ctx, path);
         if (!path.isLegacy) return selectValues(document, path).map(describe);
         const [value] = noMatch === undefined && !path.isValid ? [] : selectValues(document, path);
         return value === undefined
           ? (noMatch?.(ctx, path) ?? null)
-          : (describe(value) ?? otherType(ctx, path, value));
+          : (describe(value) ?? wrongTypeError(ctx, path, value));
       },
     ),
 );
 
 export const type = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.type',
     summary: 'Returns the types of the JSON values at a path.',
     arity: -2,
@@ -101,7 +101,7 @@ export const type = command(
     reply: 'other?',
   },
   (ctx, [, key, given]) => {
-    const document = readDocument(ctx, key);
+    const document = lookUpDocumentForRead(ctx, key);
     const reply = document === undefined ? null : typesAt(document, pathArg(ctx, given));
     return ctx.resp === 3 ? [reply] : reply;
   },
@@ -115,7 +115,7 @@ function typesAt(document: JsonDocument, path: Path): Reply {
 
 export const arrindex = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.arrindex',
     summary: 'Returns the first index of a JSON value in the arrays at a path, or -1.',
     arity: -4,
@@ -126,8 +126,8 @@ export const arrindex = command(
     const [start = 0, stop = 0] = range.slice(0, 2).map(indexArg);
     if (range.length > 2) throw wrongArity('json.arrindex');
     const wanted = parseJson(text).value;
-    const document = readDocument(ctx, key);
-    if (document === undefined) throw missingPath(ctx, path.given);
+    const document = lookUpDocumentForRead(ctx, key);
+    if (document === undefined) throw missingPathError(ctx, path.originalText);
     const indexIn = (array: Json): number | null => {
       if (!Array.isArray(array)) return null;
       const end = stop > 0 ? Math.min(stop, array.length) : array.length + stop;
@@ -137,7 +137,7 @@ export const arrindex = command(
     };
     if (!path.isLegacy) return selectValues(document, path).map(indexIn);
     const value = firstValue(ctx, document, path);
-    return indexIn(value) ?? wrongValueType(ctx, 'array', typeOfJson(value));
+    return indexIn(value) ?? wrongValueTypeError(ctx, 'array', typeOfJson(value));
   },
 );
 
@@ -146,7 +146,7 @@ const HELP = ['MEMORY <key> [path] - reports memory usage', 'HELP               
 
 export const debug = command(
   {
-    ...readRow,
+    ...readSpec,
     name: 'json.debug',
     summary: 'Returns the estimated memory usage of the JSON values at a path, in bytes.',
     arity: -2,
@@ -158,7 +158,7 @@ export const debug = command(
     if (!isKeyword(subcommand, 'MEMORY')) throw UNKNOWN_SUBCOMMAND;
     if (key === undefined) throw wrongArity('json.debug');
     const path = pathArg(ctx, given);
-    const document = readDocument(ctx, key);
+    const document = lookUpDocumentForRead(ctx, key);
     if (document === undefined) return path.isLegacy ? 0 : [];
     return path.isLegacy
       ? deepBytes(firstValue(ctx, document, path))

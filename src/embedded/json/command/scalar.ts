@@ -19,19 +19,19 @@ import { parseJson } from '../value/parse.ts';
 import { numberReply } from './get.ts';
 import {
   checkGrowthLimits,
-  growRow,
-  missingPath,
+  denyOomWriteSpec,
+  missingPathError,
   pathArg,
-  resultsFor,
+  replyForPath,
   updateEach,
-  writeRow,
-  wrongValueType,
+  writeSpec,
+  wrongValueTypeError,
 } from './shared.ts';
 
 const BAD_NUMBER = new ErrorReply('bad input number');
 const OVERFLOW = new ErrorReply('ERR numeric overflow');
 
-interface Operation {
+interface NumericOperation {
   readonly name: string;
   readonly summary: string;
   readonly onIntegers: (a: bigint, b: bigint) => bigint;
@@ -40,7 +40,7 @@ interface Operation {
   readonly overflows?: (a: bigint, b: bigint) => boolean;
 }
 
-const OPERATIONS: readonly Operation[] = [
+const NUMERIC_OPERATIONS: readonly NumericOperation[] = [
   {
     name: 'json.numincrby',
     summary: 'Adds to the numbers at a path.',
@@ -76,7 +76,7 @@ function power(base: bigint, exponent: bigint): bigint {
  */
 function calculate(
   { compat, keyspace }: Context,
-  operation: Operation,
+  operation: NumericOperation,
   [a, b]: readonly [JsonNumber, JsonNumber],
 ): JsonNumber {
   const [x, y] = [numericValue(a), numericValue(b)];
@@ -109,10 +109,10 @@ function calculateAll(
   );
 }
 
-export const numberCommands: readonly Command[] = OPERATIONS.map((operation) =>
+export const numberCommands: readonly Command[] = NUMERIC_OPERATIONS.map((operation) =>
   command(
     {
-      ...writeRow,
+      ...writeSpec,
       name: operation.name,
       summary: operation.summary,
       arity: -4,
@@ -127,14 +127,16 @@ export const numberCommands: readonly Command[] = OPERATIONS.map((operation) =>
         {
           event: operation.name,
           accepts: isNumber,
-          missing:
-            ctx.resp === 3 ? undefined : () => missingPath(ctx, path.text, 'does not contains a number'),
+          noMatchError:
+            ctx.resp === 3
+              ? undefined
+              : () => missingPathError(ctx, path.jsonPath, 'does not contains a number'),
           check: (_, matches) => {
             const { value } = parseJson(operand);
             if (!isNumber(value)) throw BAD_NUMBER;
             planned = calculateAll(matches, (old) => calculate(ctx, operation, [old, value]));
           },
-          apply: (document, _, match) => replaced(document, match, planned?.get(match) as JsonNumber),
+          apply: (document, _, match) => replaceMatch(document, match, planned?.get(match) as JsonNumber),
         },
       );
       if (ctx.resp === 3) return results.map((result) => (result === null ? null : numberReply(result)));
@@ -143,14 +145,14 @@ export const numberCommands: readonly Command[] = OPERATIONS.map((operation) =>
   ),
 );
 
-function replaced<Value extends Json>(document: JsonDocument, match: Match, value: Value): Value {
+function replaceMatch<Value extends Json>(document: JsonDocument, match: Match, value: Value): Value {
   document.replace(match, value);
   return value;
 }
 
 export const toggle = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.toggle',
     summary: 'Negates the booleans at a path.',
     arity: -3,
@@ -164,8 +166,8 @@ export const toggle = command(
       {
         event: 'json.toggle',
         accepts: (value) => typeof value === 'boolean',
-        missing: () => missingPath(ctx, path.text, 'not a bool'),
-        apply: (document, value, match) => replaced(document, match, !value),
+        noMatchError: () => missingPathError(ctx, path.jsonPath, 'not a bool'),
+        apply: (document, value, match) => replaceMatch(document, match, !value),
       },
     );
     return path.isLegacy
@@ -176,7 +178,7 @@ export const toggle = command(
 
 export const strappend = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.strappend',
     summary: 'Appends a JSON string to the strings at a path.',
     arity: -3,
@@ -192,16 +194,16 @@ export const strappend = command(
       {
         event: 'json.strappend',
         accepts: (value) => typeof value === 'string',
-        missing: () => missingPath(ctx, path.text, 'not a string'),
+        noMatchError: () => missingPathError(ctx, path.jsonPath, 'not a string'),
         check: (document, matches) => {
           const parsed = parseJson(text);
-          if (typeof parsed.value !== 'string') throw wrongValueType(ctx, 'string', text);
+          if (typeof parsed.value !== 'string') throw wrongValueTypeError(ctx, 'string', text);
           checkGrowthLimits(ctx, document, { bytes: matches.length * parsed.bytes, depth: 0 });
           suffix = parsed.value;
         },
-        apply: (document, value, match) => replaced(document, match, bytes(value + suffix)).length,
+        apply: (document, value, match) => replaceMatch(document, match, bytes(value + suffix)).length,
       },
     );
-    return resultsFor(path, results);
+    return replyForPath(path, results);
   },
 );

@@ -8,7 +8,7 @@ import { keyRange } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Path } from '../path/parse-path.ts';
-import { rootMatch, select } from '../path/select.ts';
+import { rootMatch, selectMatches } from '../path/select.ts';
 import { JsonDocument, type Match } from '../value/document.ts';
 import {
   type Container,
@@ -28,31 +28,31 @@ import { FLOAT_FORMATS, type FloatFormat, narrowArrays } from '../value/narrow-f
 import { type ParsedJson, parseJson } from '../value/parse.ts';
 import {
   checkGrowthLimits,
-  type Growth,
-  growRow,
-  innermostFirst,
+  denyOomWriteSpec,
+  type GrowthEstimate,
+  lookUpDocumentForWrite,
   maxDepthOf,
   pathArg,
+  sortInnermostFirst,
   updateEach,
-  writeDocument,
-  writeRow,
+  writeSpec,
 } from './shared.ts';
 
 const NOT_AT_ROOT = new ErrorReply('ERR new objects must be created at the root');
-const NOT_STATIC = new ErrorReply('Err wrong static path');
+const PATH_NOT_STATIC = new ErrorReply('Err wrong static path');
 const OUT_OF_RANGE = new ErrorReply('ERR array index out of range');
 
 /** Where a value is stored: in place of existing values, or as a new member of an object. */
-interface Targets {
+interface WriteTargets {
   readonly existing: readonly Match[];
   readonly added?: { readonly object: Match; readonly name: ByteString };
 }
 
-const NO_TARGETS: Targets = { existing: [] };
+const NO_TARGETS: WriteTargets = { existing: [] };
 
 export const set = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.set',
     summary:
       'Sets the JSON values at a path. It can create a document at the root, or add a member to an object.',
@@ -64,14 +64,14 @@ export const set = command(
     const key = argv[1];
     const path = pathArg(ctx, argv[2]);
     const { condition, floatFormat } = parseOptions(ctx, argv, 'json.set');
-    const document = writeDocument(ctx, key);
+    const document = lookUpDocumentForWrite(ctx, key);
     const parsed = parseValue(argv[3], floatFormat);
     if (document === undefined)
-      return condition === 'XX' ? null : create(ctx, { key, path, parsed }, 'json.set');
+      return condition === 'XX' ? null : createDocument(ctx, { key, path, parsed }, 'json.set');
     const { existing, ...rest } = findTargets(document, path, condition);
-    const targets = { ...rest, existing: outermost(existing) };
-    if (!path.isRoot) checkGrowthLimits(ctx, document, growthOf(targets, parsed));
-    if (!store(document, targets, parsed)) return null;
+    const targets = { ...rest, existing: outermostMatches(existing) };
+    if (!path.isRoot) checkGrowthLimits(ctx, document, estimateGrowth(targets, parsed));
+    if (!storeAtTargets(document, targets, parsed)) return null;
     ctx.wrote('d', 'json.set', key);
     return OK;
   },
@@ -122,7 +122,7 @@ interface Assignment {
   readonly parsed: ParsedJson;
 }
 
-function create(ctx: Context, { key, path, parsed }: Assignment, event: string): Reply {
+function createDocument(ctx: Context, { key, path, parsed }: Assignment, event: string): Reply {
   if (!path.isRoot) throw NOT_AT_ROOT;
   ctx.db.put(key, new JsonDocument(parsed.value, parsed.bytes));
   ctx.wrote('d', event, key);
@@ -130,44 +130,48 @@ function create(ctx: Context, { key, path, parsed }: Assignment, event: string):
 }
 
 /** Returns the path's matches. If there are none, only its last name can be created, and only if the path is static. */
-function findTargets(document: JsonDocument, { steps }: Path, condition?: string): Targets {
-  const existing = select(document, steps);
+function findTargets(document: JsonDocument, { steps }: Path, condition?: string): WriteTargets {
+  const existing = selectMatches(document, steps);
   if (condition === 'XX' || (existing.length > 0 && condition !== 'NX')) return { existing };
   const isStatic = steps.every(
     (step) =>
       (step.kind === 'names' && step.names.length === 1) ||
       (step.kind === 'indexes' && step.indexes.length === 1),
   );
-  if (!isStatic) throw NOT_STATIC;
+  if (!isStatic) throw PATH_NOT_STATIC;
   if (existing.length > 0) return NO_TARGETS;
   const last = steps.at(-1);
   if (last?.kind !== 'names') throw OUT_OF_RANGE;
-  const [object] = select(document, steps.slice(0, -1));
+  const [object] = selectMatches(document, steps.slice(0, -1));
   return object?.value instanceof Members
     ? { existing, added: { object, name: last.names[0] as ByteString } }
     : NO_TARGETS;
 }
 
-function growthOf({ existing, added }: Targets, { bytes, depth }: ParsedJson): Growth {
+function estimateGrowth({ existing, added }: WriteTargets, { bytes, depth }: ParsedJson): GrowthEstimate {
   if (added === undefined) return { bytes: existing.length * bytes, depth: maxDepthOf(existing) + depth };
   return { bytes: memberBytes(added.name) + bytes, depth: added.object.depth + 1 + depth };
 }
 
 /** Stores a value at the targets that still exist. Returns whether there were any. */
-function store(document: JsonDocument, { existing, added }: Targets, { value, bytes }: ParsedJson): boolean {
+function storeAtTargets(
+  document: JsonDocument,
+  { existing, added }: WriteTargets,
+  { value, bytes }: ParsedJson,
+): boolean {
   if (added !== undefined) {
-    const object = document.current(added.object);
+    const object = document.currentValueAt(added.object);
     if (!(object instanceof Members) || object.has(added.name)) return false;
     document.setMember(object, added.name, value);
     return true;
   }
-  const left = existing.filter((match) => document.current(match) !== undefined);
+  const left = existing.filter((match) => document.currentValueAt(match) !== undefined);
   for (const [i, match] of left.entries()) document.replace(match, i === 0 ? value : cloneJson(value), bytes);
   return left.length > 0;
 }
 
 /** Groups matches by their container. The root has none, and is left out. */
-function byContainer(matches: readonly Match[]): Map<Container, Set<Match['key']>> {
+function groupByContainer(matches: readonly Match[]): Map<Container, Set<Match['key']>> {
   const keys = new Map<Container, Set<Match['key']>>();
   for (const { parent, key } of matches)
     if (parent !== undefined)
@@ -179,9 +183,9 @@ function byContainer(matches: readonly Match[]): Map<Container, Set<Match['key']
 }
 
 /** Drops the matches that are inside another match. */
-function outermost(matches: readonly Match[]): readonly Match[] {
+function outermostMatches(matches: readonly Match[]): readonly Match[] {
   if (matches.length < 2) return matches;
-  const keys = byContainer(matches);
+  const keys = groupByContainer(matches);
   return matches.filter((match) => {
     for (let outer = match.parent; outer?.parent !== undefined; outer = outer.parent)
       if (keys.get(outer.parent.value as Container)?.has(outer.key)) return false;
@@ -191,7 +195,7 @@ function outermost(matches: readonly Match[]): readonly Match[] {
 
 export const mset = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.mset',
     summary: 'Sets JSON values in several documents atomically.',
     arity: -4,
@@ -202,25 +206,25 @@ export const mset = command(
   (ctx, argv) => {
     if (argv.length % 3 !== 1) throw wrongArity('json.mset');
     // As in Redis, all paths are evaluated before the first change.
-    const planned: (Assignment & { readonly targets: Targets })[] = [];
+    const planned: (Assignment & { readonly targets: WriteTargets })[] = [];
     const sizes = new Map<ByteString, number>();
     for (let at = 1; at < argv.length; at += 3) {
       const [key, path] = [arg(argv, at), pathArg(ctx, argv[at + 1])];
-      const document = writeDocument(ctx, key);
+      const document = lookUpDocumentForWrite(ctx, key);
       if (document === undefined && !path.isRoot) throw NOT_AT_ROOT;
       const found = document === undefined ? { existing: [rootMatch(null)] } : findTargets(document, path);
-      const targets = { ...found, existing: outermost(found.existing) };
+      const targets = { ...found, existing: outermostMatches(found.existing) };
       const parsed = parseJson(arg(argv, at + 2));
-      const { bytes, depth } = growthOf(targets, parsed);
+      const { bytes, depth } = estimateGrowth(targets, parsed);
       sizes.set(key, bytes + (path.isRoot ? 0 : (sizes.get(key) ?? document?.bytes ?? 0)));
       checkGrowthLimits(ctx, { bytes: (sizes.get(key) ?? 0) - bytes }, { bytes, depth });
       planned.push({ key, path, parsed, targets });
     }
     for (const assignment of planned) {
       const { key, targets, parsed } = assignment;
-      const document = writeDocument(ctx, key);
-      if (document === undefined) create(ctx, assignment, 'json.mset');
-      else if (store(document, targets, parsed)) ctx.wrote('d', 'json.mset', key);
+      const document = lookUpDocumentForWrite(ctx, key);
+      if (document === undefined) createDocument(ctx, assignment, 'json.mset');
+      else if (storeAtTargets(document, targets, parsed)) ctx.wrote('d', 'json.mset', key);
     }
     return OK;
   },
@@ -228,7 +232,7 @@ export const mset = command(
 
 export const merge = command(
   {
-    ...growRow,
+    ...denyOomWriteSpec,
     name: 'json.merge',
     summary:
       'Merges a JSON value into the values at a path, as in RFC 7396. A null member deletes that member.',
@@ -240,14 +244,14 @@ export const merge = command(
     const key = argv[1];
     const path = pathArg(ctx, argv[2]);
     parseOptions(ctx, argv, 'json.merge');
-    const document = writeDocument(ctx, key);
+    const document = lookUpDocumentForWrite(ctx, key);
     const parsed = parseJson(argv[3]);
-    if (document === undefined) return create(ctx, { key, path, parsed }, 'json.merge');
+    if (document === undefined) return createDocument(ctx, { key, path, parsed }, 'json.merge');
     const targets = findTargets(document, path);
-    checkGrowthLimits(ctx, document, growthOf(targets, parsed));
-    if (targets.existing.length === 0 && !store(document, targets, parsed)) return null;
-    for (const match of innermostFirst(targets.existing)) {
-      const old = document.current(match);
+    checkGrowthLimits(ctx, document, estimateGrowth(targets, parsed));
+    if (targets.existing.length === 0 && !storeAtTargets(document, targets, parsed)) return null;
+    for (const match of sortInnermostFirst(targets.existing)) {
+      const old = document.currentValueAt(match);
       if (old instanceof Members && parsed.value instanceof Members) mergeInto(document, old, parsed.value);
       else document.replace(match, withoutNulls(parsed.value));
     }
@@ -276,7 +280,7 @@ function withoutNulls(patch: Json): Json {
 export const deleteCommands: readonly Command[] = ['json.del', 'json.forget'].map((name) =>
   command(
     {
-      ...writeRow,
+      ...writeSpec,
       name,
       summary: 'Deletes the JSON values at a path, and the key if that leaves the document empty.',
       arity: -2,
@@ -285,9 +289,11 @@ export const deleteCommands: readonly Command[] = ['json.del', 'json.forget'].ma
     },
     (ctx, [, key, given]) => {
       const path = pathArg(ctx, given);
-      const document = writeDocument(ctx, key);
+      const document = lookUpDocumentForWrite(ctx, key);
       if (document === undefined) return 0;
-      const count = path.isRoot ? 1 : deleteAll(document, outermost(select(document, path.steps)));
+      const count = path.isRoot
+        ? 1
+        : deleteAll(document, outermostMatches(selectMatches(document, path.steps)));
       if (count === 0) return 0;
       if (path.isRoot || !isClearable(document.root)) ctx.db.delete(key);
       ctx.wrote('d', 'json.del', key);
@@ -298,7 +304,7 @@ export const deleteCommands: readonly Command[] = ['json.del', 'json.forget'].ma
 
 function deleteAll(document: JsonDocument, matches: readonly Match[]): number {
   let count = 0;
-  for (const [container, keys] of byContainer(matches)) {
+  for (const [container, keys] of groupByContainer(matches)) {
     count += keys.size;
     if (Array.isArray(container)) document.removeAll(container, keys);
     else for (const name of keys) document.deleteMember(container, name as ByteString);
@@ -314,7 +320,7 @@ function isClearable(value: Json): value is Container | JsonNumber {
 
 export const clear = command(
   {
-    ...writeRow,
+    ...writeSpec,
     name: 'json.clear',
     summary: 'Empties the arrays and objects at a path, and sets the numbers to 0.',
     arity: -2,
@@ -328,7 +334,7 @@ export const clear = command(
       {
         event: 'json.clear',
         accepts: isClearable,
-        missing: undefined,
+        noMatchError: undefined,
         apply: (document, value, match) => {
           document.replace(match, Array.isArray(value) ? [] : value instanceof Members ? new Members() : 0);
           return true;

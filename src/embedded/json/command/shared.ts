@@ -8,44 +8,44 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { BYTES_PER_ELEMENT, type Value } from '../../keyspace/value/value.ts';
 import { Path } from '../path/parse-path.ts';
-import { select } from '../path/select.ts';
+import { selectMatches } from '../path/select.ts';
 import { JsonDocument, type Match } from '../value/document.ts';
 import type { Json } from '../value/json.ts';
 import { MAX_DOCUMENT_BYTES, MAX_DOCUMENT_DEPTH, TOO_DEEP, TOO_LARGE } from '../value/limit.ts';
 
-const row = {
+const baseSpec = {
   since: '8.0.0',
   group: 'json',
   complexity:
     'O(N) where N is the number of values that the path visits, plus the size of the values read or written',
 } as const satisfies Partial<CommandSpec>;
 
-export const readRow = {
-  ...row,
+export const readSpec = {
+  ...baseSpec,
   flags: 'readonly',
   acl: 'read json',
   keys: [keyAt(1, 'RO ACCESS')],
 } as const;
-export const writeRow = {
-  ...row,
+export const writeSpec = {
+  ...baseSpec,
   flags: 'write',
   acl: 'write json',
   keys: [keyAt(1, 'RW ACCESS UPDATE')],
 } as const;
 /** For commands that can make a document larger. */
-export const growRow = { ...writeRow, flags: 'write denyoom' } as const;
+export const denyOomWriteSpec = { ...writeSpec, flags: 'write denyoom' } as const;
 
 const WRONG_KEY_TYPE = new ErrorReply('Existing key has wrong Redis type');
 const NOT_AN_INTEGER = new ErrorReply("Couldn't parse as integer");
 export const NO_KEY = new ErrorReply("ERR could not perform this operation on a key that doesn't exist");
 
 /** Looks up a document for reading. @throws ErrorReply if the key holds another type */
-export function readDocument(ctx: Context, key: ByteString): JsonDocument | undefined {
+export function lookUpDocumentForRead(ctx: Context, key: ByteString): JsonDocument | undefined {
   return expectDocument(ctx.db.read(key));
 }
 
 /** Looks up a document for writing. @throws ErrorReply if the key holds another type */
-export function writeDocument(ctx: Context, key: ByteString): JsonDocument | undefined {
+export function lookUpDocumentForWrite(ctx: Context, key: ByteString): JsonDocument | undefined {
   return expectDocument(ctx.db.write(key));
 }
 
@@ -64,29 +64,29 @@ export function indexArg(text: ByteString): number {
 }
 
 /** The error for a legacy path without a suitable match. `or` names the other possible cause. */
-export function missingPath({ compat }: Context, path: ByteString, or?: string): ErrorReply {
+export function missingPathError({ compat }: Context, path: ByteString, or?: string): ErrorReply {
   const quoted = compat.shortensJsonErrors ? '' : ` '${path}'`;
   return new ErrorReply(oneLine(`ERR Path${quoted} does not exist${or === undefined ? '' : ` or ${or}`}`));
 }
 
-export function wrongValueType({ compat }: Context, expected: string, found: string): ErrorReply {
+export function wrongValueTypeError({ compat }: Context, expected: string, found: string): ErrorReply {
   const actual = compat.shortensJsonErrors ? '' : ` but found ${found}`;
   return new ErrorReply(oneLine(`WRONGTYPE wrong type of path value - expected ${expected}${actual}`));
 }
 
 export function selectValues(document: JsonDocument, path: Path): Json[] {
-  return select(document, path.steps).map(({ value }) => value);
+  return selectMatches(document, path.steps).map(({ value }) => value);
 }
 
 /** Returns the value that a legacy path selects. @throws ErrorReply if there is none */
 export function firstValue(ctx: Context, document: JsonDocument, path: Path): Json {
-  const [first] = select(document, path.steps);
-  if (first === undefined) throw missingPath(ctx, path.text);
+  const [first] = selectMatches(document, path.steps);
+  if (first === undefined) throw missingPathError(ctx, path.jsonPath);
   return first.value;
 }
 
 /** An upper bound for what a command adds to a document. */
-export interface Growth {
+export interface GrowthEstimate {
   readonly bytes: number;
   /** The nesting depth that the new values reach, counted from the root. */
   readonly depth: number;
@@ -96,7 +96,7 @@ export interface Growth {
 export function checkGrowthLimits(
   ctx: Context,
   document: Pick<JsonDocument, 'bytes'>,
-  { bytes, depth }: Growth,
+  { bytes, depth }: GrowthEstimate,
 ): void {
   if (depth > MAX_DOCUMENT_DEPTH) throw TOO_DEEP;
   if (document.bytes + bytes > MAX_DOCUMENT_BYTES) throw TOO_LARGE;
@@ -108,11 +108,11 @@ export function maxDepthOf(matches: readonly Pick<Match, 'depth'>[]): number {
 }
 
 /** Describes a command that changes every match of a certain type. */
-export interface Update<Target extends Json, Result> {
+export interface MatchUpdate<Target extends Json, Result> {
   readonly event: string;
   readonly accepts: (value: Json) => value is Target;
   /** The error for a legacy path without a match of that type. Without it, the path is treated like a JSONPath. */
-  readonly missing: (() => ErrorReply) | undefined;
+  readonly noMatchError: (() => ErrorReply) | undefined;
   /** Throws if the change is impossible for any of the matches. `apply` must not fail afterwards. */
   readonly check?: (document: JsonDocument, matches: readonly Match[]) => void;
   /** Changes one match. It returns null if there was nothing to change. */
@@ -123,29 +123,29 @@ export interface Update<Target extends Json, Result> {
 export function updateEach<Target extends Json, Result>(
   ctx: Context,
   { key, path }: { readonly key: ByteString; readonly path: Path },
-  { event, accepts, missing, check, apply }: Update<Target, Result>,
+  { event, accepts, noMatchError, check, apply }: MatchUpdate<Target, Result>,
 ): (Result | null)[] {
-  const document = writeDocument(ctx, key);
+  const document = lookUpDocumentForWrite(ctx, key);
   if (document === undefined) throw NO_KEY;
-  const matches = select(document, path.steps);
+  const matches = selectMatches(document, path.steps);
   const targets = matches.filter(({ value }) => accepts(value));
-  const isLegacy = path.isLegacy && missing !== undefined;
-  if (targets.length === 0 && isLegacy) throw missing();
+  const isLegacy = path.isLegacy && noMatchError !== undefined;
+  if (targets.length === 0 && isLegacy) throw noMatchError();
   if (targets.length > 0) check?.(document, targets);
   const results = new Map<Match, Result | null>();
-  for (const match of innermostFirst(targets))
-    results.set(match, apply(document, document.current(match) as Target, match));
+  for (const match of sortInnermostFirst(targets))
+    results.set(match, apply(document, document.currentValueAt(match) as Target, match));
   const replies = (isLegacy ? targets : matches).map((match) => results.get(match) ?? null);
   if (replies.some((reply) => reply !== null)) ctx.wrote('d', event, key);
   return replies;
 }
 
 /** Orders matches so that changing one never moves or removes another that is still to be changed. */
-export function innermostFirst(matches: readonly Match[]): readonly Match[] {
+export function sortInnermostFirst(matches: readonly Match[]): readonly Match[] {
   return matches.length < 2 ? matches : matches.toSorted((a, b) => b.depth - a.depth);
 }
 
 /** A JSONPath gets all results, and a legacy path only the last. */
-export function resultsFor({ isLegacy }: Path, results: readonly Reply[]): Reply {
+export function replyForPath({ isLegacy }: Path, results: readonly Reply[]): Reply {
   return isLegacy ? (results.at(-1) ?? null) : results;
 }

@@ -8,7 +8,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { type Json, makeFloat, makeInteger } from '../value/json.ts';
 import { checkUtf8 } from '../value/parse.ts';
 
-export type Step =
+export type PathStep =
   | { readonly kind: 'names'; readonly names: readonly ByteString[] }
   | { readonly kind: 'indexes'; readonly indexes: readonly number[] }
   | { readonly kind: 'slice'; readonly start: number; readonly end: number; readonly step: number }
@@ -17,42 +17,47 @@ export type Step =
   /** `..`, which selects a value and everything in it, for the step that follows. */
   | { readonly kind: 'descend'; readonly isInnerFirst: boolean };
 
-export type Term =
+export type FilterOperand =
   | { readonly kind: 'constant'; readonly value: Json }
-  | { readonly kind: 'current' | 'root'; readonly steps: readonly Step[] };
+  | { readonly kind: 'current' | 'root'; readonly steps: readonly PathStep[] };
 
 const OPERATORS = ['>=', '>', '<=', '<', '==', '!=', '=~'] as const;
 export type Operator = (typeof OPERATORS)[number];
 
 export type Filter =
   | { readonly kind: 'any' | 'every'; readonly filters: readonly Filter[] }
-  | { readonly kind: 'exists'; readonly term: Term }
-  | { readonly kind: 'compare'; readonly left: Term; readonly operator: Operator; readonly right: Term };
+  | { readonly kind: 'exists'; readonly term: FilterOperand }
+  | {
+      readonly kind: 'compare';
+      readonly left: FilterOperand;
+      readonly operator: Operator;
+      readonly right: FilterOperand;
+    };
 
 class PathSyntaxError extends ErrorReply {}
 
 /** A path argument. It is parsed on first use, because Redis only reports an invalid path if the key exists. */
 export class Path {
   /** The path as the client wrote it. */
-  readonly given: ByteString;
+  readonly originalText: ByteString;
   /** The equivalent JSONPath. */
-  readonly text: ByteString;
+  readonly jsonPath: ByteString;
   readonly isLegacy: boolean;
   readonly #isInnerFirst: boolean;
-  #steps: readonly Step[] | undefined;
+  #steps: readonly PathStep[] | undefined;
 
   /** @param isInnerFirst whether `..` lists nested matches before outer ones, as Upstash does */
   constructor(given = bytes('.'), isInnerFirst = false) {
     this.#isInnerFirst = isInnerFirst;
-    this.given = given;
+    this.originalText = given;
     this.isLegacy = !/^\$($|[.[])/.test(given);
-    this.text = this.isLegacy
+    this.jsonPath = this.isLegacy
       ? bytes(given === '.' ? '$' : `$${given[0] === '.' ? '' : '.'}${given}`)
       : given;
   }
 
   get isRoot(): boolean {
-    return this.text === '$';
+    return this.jsonPath === '$';
   }
 
   /** Whether the path is free of syntax errors. @throws ErrorReply if it exceeds one of our own limits */
@@ -66,8 +71,8 @@ export class Path {
   }
 
   /** @throws ErrorReply if the path is invalid */
-  get steps(): readonly Step[] {
-    return (this.#steps ??= new PathParser(this.text, this.#isInnerFirst).path());
+  get steps(): readonly PathStep[] {
+    return (this.#steps ??= new PathParser(this.jsonPath, this.#isInnerFirst).parsePath());
   }
 }
 
@@ -79,12 +84,12 @@ const TOO_NESTED = new ErrorReply(
   `ERR the JSON path has more than ${MAX_NESTING} nested filters or parentheses`,
 );
 /** An error quotes at most this many bytes on each side of the problem. */
-const QUOTED_BYTES = 200;
+const ERROR_CONTEXT_BYTES = 200;
 
-const NAME = /[\w\-`~+#%$^/:]+/y;
-const INTEGER = /-?(?:[1-9]\d*|0)/y;
-const POSITIVE = /[1-9]\d*/y;
-const DECIMAL = /-?(?:[1-9]\d*|0)(?:\.\d+)?/y;
+const NAME_PATTERN = /[\w\-`~+#%$^/:]+/y;
+const INTEGER_PATTERN = /-?(?:[1-9]\d*|0)/y;
+const POSITIVE_INTEGER_PATTERN = /[1-9]\d*/y;
+const DECIMAL_PATTERN = /-?(?:[1-9]\d*|0)(?:\.\d+)?/y;
 const CONSTANTS = new Map<string, Json>([
   ['true', true],
   ['false', false],
@@ -96,7 +101,7 @@ const EXPECTED_IN_BRACKETS =
 class PathParser {
   readonly #text: ByteString;
   readonly #isInnerFirst: boolean;
-  #at = 1;
+  #offset = 1;
   #nesting = 0;
 
   constructor(text: ByteString, isInnerFirst: boolean) {
@@ -104,105 +109,109 @@ class PathParser {
     this.#text = text;
   }
 
-  path(): readonly Step[] {
+  parsePath(): readonly PathStep[] {
     if (this.#text.length > MAX_PATH_BYTES) throw TOO_LONG;
     checkUtf8(this.#text);
-    const steps = this.#steps();
+    const steps = this.#parseSteps();
     if (this.#peek() !== undefined) this.#fail("EOI, '..'");
     return steps;
   }
 
   /** Parses the steps after `$` or `@`. The first name needs no dot. */
-  #steps(): readonly Step[] {
-    const first = this.#member();
-    const steps: Step[] = first === undefined ? [] : [first];
+  #parseSteps(): readonly PathStep[] {
+    const first = this.#parseMember();
+    const steps: PathStep[] = first === undefined ? [] : [first];
     for (let next = this.#peek(); next === '.' || next === '['; next = this.#peek()) {
       if (this.#accept('..')) steps.push({ kind: 'descend', isInnerFirst: this.#isInnerFirst });
       else this.#accept('.');
-      steps.push(this.#accept('[') ? this.#bracket() : (this.#member() ?? this.#fail("<string>, '*'")));
+      steps.push(
+        this.#accept('[') ? this.#parseBracket() : (this.#parseMember() ?? this.#fail("<string>, '*'")),
+      );
     }
     return steps;
   }
 
-  #member(): Step | undefined {
+  #parseMember(): PathStep | undefined {
     if (this.#accept('*')) return { kind: 'all' };
-    const name = this.#match(NAME);
+    const name = this.#match(NAME_PATTERN);
     return name === undefined ? undefined : { kind: 'names', names: [bytes(name)] };
   }
 
-  #bracket(): Step {
-    let step: Step;
+  #parseBracket(): PathStep {
+    let step: PathStep;
     if (this.#accept('*')) step = { kind: 'all' };
-    else if (this.#accept('?')) step = { kind: 'filter', filter: this.#filter() };
-    else if (this.#isAtQuote()) step = { kind: 'names', names: this.#list(',', () => this.#string()) };
-    else step = this.#numbers();
+    else if (this.#accept('?')) step = { kind: 'filter', filter: this.#parseFilter() };
+    else if (this.#isAtQuote())
+      step = { kind: 'names', names: this.#parseList(',', () => this.#parseString()) };
+    else step = this.#parseIndexesOrSlice();
     return this.#accept(']') ? step : this.#fail("']'");
   }
 
-  #numbers(): Step {
-    const start = this.#match(INTEGER);
+  #parseIndexesOrSlice(): PathStep {
+    const start = this.#match(INTEGER_PATTERN);
     if (this.#accept(':')) {
-      const end = Number(this.#match(INTEGER) ?? Number.POSITIVE_INFINITY);
-      const step = Number((this.#accept(':') ? this.#match(POSITIVE) : undefined) ?? 1);
+      const end = Number(this.#match(INTEGER_PATTERN) ?? Number.POSITIVE_INFINITY);
+      const step = Number((this.#accept(':') ? this.#match(POSITIVE_INTEGER_PATTERN) : undefined) ?? 1);
       return { kind: 'slice', start: Number(start ?? 0), end, step };
     }
     const indexes = [Number(start ?? this.#fail(EXPECTED_IN_BRACKETS))];
-    while (this.#accept(',')) indexes.push(Number(this.#match(INTEGER) ?? this.#fail("'<number>'")));
+    while (this.#accept(',')) indexes.push(Number(this.#match(INTEGER_PATTERN) ?? this.#fail("'<number>'")));
     return { kind: 'indexes', indexes };
   }
 
   /** `&&` binds more tightly than `||`. */
-  #filter(): Filter {
+  #parseFilter(): Filter {
     if (++this.#nesting > MAX_NESTING) throw TOO_NESTED;
-    const filters = this.#list(
+    const filters = this.#parseList(
       '||',
-      (): Filter => ({ kind: 'every', filters: this.#list('&&', () => this.#condition()) }),
+      (): Filter => ({ kind: 'every', filters: this.#parseList('&&', () => this.#parseCondition()) }),
     );
     this.#nesting--;
     return { kind: 'any', filters };
   }
 
-  #condition(): Filter {
+  #parseCondition(): Filter {
     if (this.#accept('(')) {
-      const filter = this.#filter();
+      const filter = this.#parseFilter();
       return this.#accept(')') ? filter : this.#fail("')', and, or");
     }
-    const left = this.#term();
+    const left = this.#parseOperand();
     const operator = OPERATORS.find((each) => this.#accept(each));
     return operator === undefined
       ? { kind: 'exists', term: left }
-      : { kind: 'compare', left, operator, right: this.#term() };
+      : { kind: 'compare', left, operator, right: this.#parseOperand() };
   }
 
-  #term(): Term {
-    if (this.#accept('@')) return { kind: 'current', steps: this.#steps() };
-    if (this.#accept('$')) return { kind: 'root', steps: this.#steps() };
-    if (this.#isAtQuote()) return { kind: 'constant', value: this.#string() };
+  #parseOperand(): FilterOperand {
+    if (this.#accept('@')) return { kind: 'current', steps: this.#parseSteps() };
+    if (this.#accept('$')) return { kind: 'root', steps: this.#parseSteps() };
+    if (this.#isAtQuote()) return { kind: 'constant', value: this.#parseString() };
     for (const [word, value] of CONSTANTS) if (this.#accept(word)) return { kind: 'constant', value };
-    const digits = this.#match(DECIMAL) ?? this.#fail("'@', '$', '<number>', <string>, true, false, null");
+    const digits =
+      this.#match(DECIMAL_PATTERN) ?? this.#fail("'@', '$', '<number>', <string>, true, false, null");
     const isInteger = digits.length <= 20 && !digits.includes('.');
     return { kind: 'constant', value: isInteger ? makeInteger(BigInt(digits)) : makeFloat(Number(digits)) };
   }
 
   /** Parses a quoted string. A backslash can only escape the quote and itself. */
-  #string(): ByteString {
+  #parseString(): ByteString {
     if (!this.#isAtQuote()) this.#fail('<string>');
     const text = this.#text;
-    const quote = text[this.#at++];
+    const quote = text[this.#offset++];
     let content = '';
-    for (; text[this.#at] !== quote; this.#at++) {
-      const isEscape = text[this.#at] === '\\';
-      if (isEscape) this.#at++;
-      const letter = text[this.#at];
+    for (; text[this.#offset] !== quote; this.#offset++) {
+      const isEscape = text[this.#offset] === '\\';
+      if (isEscape) this.#offset++;
+      const letter = text[this.#offset];
       if (letter === undefined || (isEscape && letter !== quote && letter !== '\\'))
         this.#fail(`${quote}, \\`);
       content += letter;
     }
-    this.#at++;
+    this.#offset++;
     return bytes(content);
   }
 
-  #list<Item>(separator: string, parseItem: () => Item): readonly Item[] {
+  #parseList<Item>(separator: string, parseItem: () => Item): readonly Item[] {
     const items = [parseItem()];
     while (this.#accept(separator)) items.push(parseItem());
     return items;
@@ -215,28 +224,28 @@ class PathParser {
 
   /** Skips spaces, and returns the next character. */
   #peek(): string | undefined {
-    while (this.#text[this.#at] === ' ') this.#at++;
-    return this.#text[this.#at];
+    while (this.#text[this.#offset] === ' ') this.#offset++;
+    return this.#text[this.#offset];
   }
 
   #accept(token: string): boolean {
-    const isNext = this.#peek() === token[0] && this.#text.startsWith(token, this.#at);
-    if (isNext) this.#at += token.length;
+    const isNext = this.#peek() === token[0] && this.#text.startsWith(token, this.#offset);
+    if (isNext) this.#offset += token.length;
     return isNext;
   }
 
   #match(pattern: RegExp): string | undefined {
     this.#peek();
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#offset;
     const found = pattern.exec(this.#text)?.[0];
-    this.#at += found?.length ?? 0;
+    this.#offset += found?.length ?? 0;
     return found;
   }
 
   #fail(expected: string): never {
-    const at = Math.min(this.#at, this.#text.length);
-    const before = this.#text.slice(Math.max(0, at - QUOTED_BYTES), at);
-    const after = this.#text.slice(at, at + QUOTED_BYTES);
+    const at = Math.min(this.#offset, this.#text.length);
+    const before = this.#text.slice(Math.max(0, at - ERROR_CONTEXT_BYTES), at);
+    const after = this.#text.slice(at, at + ERROR_CONTEXT_BYTES);
     const marked = after === '' ? `${before} <<<<----` : `${before} ---->>>> ${after}`;
     throw new PathSyntaxError(
       oneLine(`Error occurred on position ${at}, "${marked}", expected one of the following: ${expected}.`),

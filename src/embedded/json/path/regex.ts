@@ -6,13 +6,13 @@
 import { ErrorReply } from '../../../base/reply.ts';
 
 /** A node of the automaton. `test` consumes a character, `assert` checks a position, and `split` does neither. */
-type State =
+type NfaState =
   | { readonly kind: 'match' }
-  | { readonly kind: 'split'; readonly next: State[] }
-  | { readonly kind: 'test' | 'assert'; readonly pattern: RegExp; readonly next: State };
+  | { readonly kind: 'split'; readonly next: NfaState[] }
+  | { readonly kind: 'test' | 'assert'; readonly pattern: RegExp; readonly next: NfaState };
 
 /** A parsed piece of a pattern: a function that builds its states in front of `next`. */
-type Fragment = (next: State) => State;
+type Fragment = (next: NfaState) => NfaState;
 
 const MAX_STATES = 10_000;
 const MAX_NESTING = 64;
@@ -24,37 +24,37 @@ const UNSUPPORTED = new ErrorReply(
 /** Thrown for a pattern that Redis rejects too. Such a pattern matches nothing. */
 class InvalidPattern extends Error {}
 
-const WORD = String.raw`\p{Alphabetic}\p{M}\p{Nd}\p{Pc}`;
-const BOUNDARY = `(?<=[${WORD}])(?![${WORD}])|(?<![${WORD}])(?=[${WORD}])`;
+const WORD_CHARACTERS = String.raw`\p{Alphabetic}\p{M}\p{Nd}\p{Pc}`;
+const WORD_BOUNDARY_SOURCE = `(?<=[${WORD_CHARACTERS}])(?![${WORD_CHARACTERS}])|(?<![${WORD_CHARACTERS}])(?=[${WORD_CHARACTERS}])`;
 const ASSERTIONS = new Map([
   ['^', '^'],
   ['$', '$'],
   ['\\A', '(?<![^])'],
   ['\\z', '(?![^])'],
-  ['\\b', BOUNDARY],
-  ['\\B', `(?!${BOUNDARY})`],
+  ['\\b', WORD_BOUNDARY_SOURCE],
+  ['\\B', `(?!${WORD_BOUNDARY_SOURCE})`],
 ]);
 /** Rust's character classes cover all of Unicode. */
-const CLASSES = new Map([
+const CHARACTER_CLASSES = new Map([
   ['\\d', String.raw`\p{Nd}`],
   ['\\D', String.raw`\P{Nd}`],
-  ['\\w', WORD],
+  ['\\w', WORD_CHARACTERS],
 ]);
 
-const ESCAPE = String.raw`\\(?:[pPxu]\{[^}]*\}|x[\da-fA-F]{2}|u[\da-fA-F]{4}|[pP].|.)`;
-const ATOM = new RegExp(String.raw`${ESCAPE}|\[\^?\]?(?:\\.|[^\]\\])*\]|[^[*+?{]`, 'suy');
-const GROUP = /\((?:\?(?:P?<\w+>|([a-zA-Z]*)(?:-([a-zA-Z]+))?([:)])))?/y;
-const QUANTIFIER = /(?:([*+?])|\{(\d+)(,(\d*))?\})\??/y;
+const ESCAPE_SOURCE = String.raw`\\(?:[pPxu]\{[^}]*\}|x[\da-fA-F]{2}|u[\da-fA-F]{4}|[pP].|.)`;
+const ATOM_PATTERN = new RegExp(String.raw`${ESCAPE_SOURCE}|\[\^?\]?(?:\\.|[^\]\\])*\]|[^[*+?{]`, 'suy');
+const GROUP_START_PATTERN = /\((?:\?(?:P?<\w+>|([a-zA-Z]*)(?:-([a-zA-Z]+))?([:)])))?/y;
+const QUANTIFIER_PATTERN = /(?:([*+?])|\{(\d+)(,(\d*))?\})\??/y;
 
 export class Regex {
   readonly stateCount: number;
-  readonly #start: State | undefined;
+  readonly #start: NfaState | undefined;
 
   /** @throws ErrorReply if the pattern is too complex, or uses syntax that only Rust has */
   constructor(pattern: string) {
     const parser = new PatternParser(pattern);
     try {
-      this.#start = parser.automaton();
+      this.#start = parser.parseAutomaton();
     } catch (error) {
       if (!(error instanceof InvalidPattern)) throw error;
     }
@@ -65,7 +65,7 @@ export class Regex {
   test(text: string, spend: (work: number) => void): boolean {
     const start = this.#start;
     if (start === undefined) return false;
-    let reached: State[] = [];
+    let reached: NfaState[] = [];
     for (let at = 0; at <= text.length; at += (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1) {
       const active = new Set([start, ...reached]);
       reached = [];
@@ -89,7 +89,7 @@ function matchesAt(pattern: RegExp, text: string, at: number): boolean {
 
 class PatternParser {
   readonly #pattern: string;
-  #at = 0;
+  #offset = 0;
   #flags = '';
   stateCount = 0;
 
@@ -97,53 +97,57 @@ class PatternParser {
     this.#pattern = pattern;
   }
 
-  automaton(): State {
+  parseAutomaton(): NfaState {
     if (this.#pattern.length > MAX_STATES) throw TOO_COMPLEX;
-    const fragment = this.#alternatives(0);
-    if (this.#at < this.#pattern.length) throw new InvalidPattern();
+    const fragment = this.#parseAlternatives(0);
+    if (this.#offset < this.#pattern.length) throw new InvalidPattern();
     return fragment({ kind: 'match' });
   }
 
-  #alternatives(nesting: number): Fragment {
+  #parseAlternatives(nesting: number): Fragment {
     if (nesting > MAX_NESTING) throw TOO_COMPLEX;
     const choices: Fragment[][] = [[]];
     for (
-      let next = this.#pattern[this.#at];
+      let next = this.#pattern[this.#offset];
       next !== undefined && next !== ')';
-      next = this.#pattern[this.#at]
+      next = this.#pattern[this.#offset]
     ) {
       if (next === '|') {
-        this.#at++;
+        this.#offset++;
         choices.push([]);
       } else
-        choices.at(-1)?.push(this.#quantified(next === '(' ? this.#group(nesting) : this.#atom(), nesting));
+        choices
+          .at(-1)
+          ?.push(
+            this.#parseQuantifier(next === '(' ? this.#parseGroup(nesting) : this.#parseAtom(), nesting),
+          );
     }
     return (next) =>
-      this.#counted({
+      this.#countState({
         kind: 'split',
         next: choices.map((fragments) => fragments.reduceRight((rest, fragment) => fragment(rest), next)),
       });
   }
 
   /** Parses a group, or flags such as `(?i)`, which apply until the enclosing group ends. */
-  #group(nesting: number): Fragment {
-    const [, on = '', off = '', end] = this.#match(GROUP) ?? [];
+  #parseGroup(nesting: number): Fragment {
+    const [, on = '', off = '', end] = this.#match(GROUP_START_PATTERN) ?? [];
     if (/[^imsuU]/.test(on) || /[^imsU]/.test(off)) throw UNSUPPORTED;
     const outer = this.#flags;
     this.#flags = [...'ims'].filter((flag) => `${outer}${on}`.includes(flag) && !off.includes(flag)).join('');
     if (end === ')') return (next) => next;
-    const fragment = this.#alternatives(nesting + 1);
-    if (this.#pattern[this.#at++] !== ')') throw new InvalidPattern();
+    const fragment = this.#parseAlternatives(nesting + 1);
+    if (this.#pattern[this.#offset++] !== ')') throw new InvalidPattern();
     this.#flags = outer;
     return fragment;
   }
 
-  #atom(): Fragment {
-    const [atom] = this.#match(ATOM) ?? [];
+  #parseAtom(): Fragment {
+    const [atom] = this.#match(ATOM_PATTERN) ?? [];
     if (atom === undefined || /^\\[\dk]/.test(atom)) throw new InvalidPattern();
     const assertion = ASSERTIONS.get(atom);
     const pattern = this.#compile(assertion ?? toJavaScript(atom, this.#flags.includes('s')));
-    return (next) => this.#counted({ kind: assertion === undefined ? 'test' : 'assert', pattern, next });
+    return (next) => this.#countState({ kind: assertion === undefined ? 'test' : 'assert', pattern, next });
   }
 
   #compile(source: string): RegExp {
@@ -154,8 +158,8 @@ class PatternParser {
     }
   }
 
-  #quantified(fragment: Fragment, nesting: number): Fragment {
-    const found = this.#match(QUANTIFIER);
+  #parseQuantifier(fragment: Fragment, nesting: number): Fragment {
+    const found = this.#match(QUANTIFIER_PATTERN);
     if (found === undefined) return fragment;
     if (nesting > MAX_NESTING) throw TOO_COMPLEX;
     const [, sign, least, comma, most] = found;
@@ -165,28 +169,28 @@ class PatternParser {
     if (max < min) throw new InvalidPattern();
     if (max > MAX_STATES) throw TOO_COMPLEX;
     const repeated: Fragment = (next) => {
-      const loop: State[] = [next];
-      let state = this.#counted({ kind: 'split', next: loop });
+      const loop: NfaState[] = [next];
+      let state = this.#countState({ kind: 'split', next: loop });
       if (isOpen) loop.push(fragment(state));
       for (let count = max; count > 0; count--)
-        state = this.#counted({
+        state = this.#countState({
           kind: 'split',
           next: count > min ? [fragment(state), next] : [fragment(state)],
         });
       return state;
     };
-    return this.#quantified(repeated, nesting + 1);
+    return this.#parseQuantifier(repeated, nesting + 1);
   }
 
-  #counted(state: State): State {
+  #countState(state: NfaState): NfaState {
     if (++this.stateCount > MAX_STATES) throw TOO_COMPLEX;
     return state;
   }
 
   #match(token: RegExp): RegExpExecArray | undefined {
-    token.lastIndex = this.#at;
+    token.lastIndex = this.#offset;
     const found = token.exec(this.#pattern) ?? undefined;
-    this.#at += found?.[0].length ?? 0;
+    this.#offset += found?.[0].length ?? 0;
     return found;
   }
 }
@@ -194,18 +198,20 @@ class PatternParser {
 /** Translates a pattern for one character from Rust's syntax to JavaScript's. */
 function toJavaScript(atom: string, dotMatchesNewline: boolean): string {
   if (atom === '.') return dotMatchesNewline ? '[^]' : '[^\\n]';
-  if (atom === '\\W') return `[^${WORD}]`;
-  if (atom[0] !== '[') return `[${atom[0] === '\\' ? translateEscape(atom) : literal(atom)}]`;
+  if (atom === '\\W') return `[^${WORD_CHARACTERS}]`;
+  if (atom[0] !== '[') return `[${atom[0] === '\\' ? translateEscape(atom) : escapeLiteral(atom)}]`;
   // Nested classes, POSIX classes and set operations mean something else in JavaScript.
   if (/\[|&&|--|~~/.test(atom.slice(1).replace(/\\./gs, 'x'))) throw UNSUPPORTED;
-  return atom.replace(new RegExp(ESCAPE, 'gsu'), translateEscape).replace(/^(\[\^?)\]/, '$1\\]');
+  return atom.replace(new RegExp(ESCAPE_SOURCE, 'gsu'), translateEscape).replace(/^(\[\^?)\]/, '$1\\]');
 }
 
 function translateEscape(escaped: string): string {
-  if (!/^\\[a-zA-Z]/.test(escaped)) return literal(escaped.slice(1));
-  return CLASSES.get(escaped) ?? escaped.replace(/^\\x\{/, '\\u{').replace(/^(\\[pP])(\w)$/, '$1{$2}');
+  if (!/^\\[a-zA-Z]/.test(escaped)) return escapeLiteral(escaped.slice(1));
+  return (
+    CHARACTER_CLASSES.get(escaped) ?? escaped.replace(/^\\x\{/, '\\u{').replace(/^(\\[pP])(\w)$/, '$1{$2}')
+  );
 }
 
-function literal(character: string): string {
+function escapeLiteral(character: string): string {
   return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }

@@ -10,11 +10,11 @@ import { ErrorReply } from '../../../base/reply.ts';
 import type { JsonDocument, Match } from '../value/document.ts';
 import { areEqual, deepBytes, isContainer, isNumber, type Json, numericValue } from '../value/json.ts';
 import { Members } from '../value/members.ts';
-import type { Filter, Operator, Step, Term } from './parse-path.ts';
+import type { Filter, FilterOperand, Operator, PathStep } from './parse-path.ts';
 import { Regex } from './regex.ts';
 
 /** The work allowed for any path, in values visited, and the extra work allowed for each byte of the document. */
-const BASE_WORK = 2_000_000;
+const BASE_WORK_BUDGET = 2_000_000;
 const WORK_PER_BYTE = 4;
 const TOO_MUCH_WORK = new ErrorReply(
   'ERR the JSON path visits too many values: use fewer `..` steps, wildcards or nested filters',
@@ -23,48 +23,48 @@ const TOO_MUCH_WORK = new ErrorReply(
 const MATCH_BYTES = 64;
 
 /** Returns the matches in document order. @throws ErrorReply if that takes too much work */
-export function select(document: JsonDocument, steps: readonly Step[]): readonly Match[] {
-  return new Selection(document).run(document.root, steps);
+export function selectMatches(document: JsonDocument, steps: readonly PathStep[]): readonly Match[] {
+  return new PathEvaluator(document).run(document.root, steps);
 }
 
 export function rootMatch(value: Json): Match {
   return { value, parent: undefined, key: 0, depth: 0 };
 }
 
-class Selection {
+class PathEvaluator {
   readonly #root: Json;
   #workLeft: number;
   #regexes: Map<ByteString, Regex> | undefined;
   /** The values of the `$` terms in filters, which are the same for every element. */
-  #rootTerms: Map<Term, readonly Json[]> | undefined;
+  #valuesByRootOperand: Map<FilterOperand, readonly Json[]> | undefined;
 
   constructor(document: JsonDocument) {
     this.#root = document.root;
-    this.#workLeft = BASE_WORK + WORK_PER_BYTE * document.bytes;
+    this.#workLeft = BASE_WORK_BUDGET + WORK_PER_BYTE * document.bytes;
   }
 
-  run(start: Json, steps: readonly Step[]): readonly Match[] {
+  run(start: Json, steps: readonly PathStep[]): readonly Match[] {
     let matches: readonly Match[] = [rootMatch(start)];
     for (const step of steps) {
       const next: Match[] = [];
-      for (const match of matches) this.#apply(step, match, next);
+      for (const match of matches) this.#applyStep(step, match, next);
       if (next.length === 0) return next;
       matches = next;
     }
     return matches;
   }
 
-  readonly #spend = (work: number): void => {
+  readonly #spendWork = (work: number): void => {
     this.#workLeft -= work;
     if (this.#workLeft < 0) throw TOO_MUCH_WORK;
   };
 
-  #apply(step: Step, parent: Match, found: Match[]): void {
+  #applyStep(step: PathStep, parent: Match, found: Match[]): void {
     const { value } = parent;
-    this.#spend(1);
+    this.#spendWork(1);
     if (!isContainer(value)) return;
     const add = (child: Json | undefined, key: ByteString | number): void => {
-      this.#spend(1);
+      this.#spendWork(1);
       if (child !== undefined) addMatch(found, { value: child, parent, key, depth: parent.depth + 1 });
     };
     switch (step.kind) {
@@ -74,13 +74,17 @@ class Selection {
       case 'indexes':
         if (Array.isArray(value))
           for (const index of step.indexes) {
-            const at = clamp(index, value.length);
+            const at = clampIndex(index, value.length);
             add(value[at], at);
           }
         break;
       case 'slice':
         if (Array.isArray(value))
-          for (let at = clamp(step.start, value.length); at < clamp(step.end, value.length); at += step.step)
+          for (
+            let at = clampIndex(step.start, value.length);
+            at < clampIndex(step.end, value.length);
+            at += step.step
+          )
             add(value[at], at);
         break;
       case 'all':
@@ -88,7 +92,7 @@ class Selection {
         break;
       case 'filter':
         value.forEach((child: Json, key: ByteString | number) => {
-          if (this.#accepts(step.filter, child)) add(child, key);
+          if (this.#matchesFilter(step.filter, child)) add(child, key);
         });
         break;
       case 'descend':
@@ -102,20 +106,20 @@ class Selection {
     if (!isContainer(value)) return;
     if (!isInnerFirst) addMatch(found, parent);
     value.forEach((child: Json, key: ByteString | number) => {
-      this.#spend(1);
+      this.#spendWork(1);
       if (isContainer(child))
         this.#descend({ value: child, parent, key, depth: parent.depth + 1 }, found, isInnerFirst);
     });
     if (isInnerFirst) addMatch(found, parent);
   }
 
-  #accepts(filter: Filter, current: Json): boolean {
-    this.#spend(1);
+  #matchesFilter(filter: Filter, current: Json): boolean {
+    this.#spendWork(1);
     switch (filter.kind) {
       case 'any':
-        return filter.filters.some((each) => this.#accepts(each, current));
+        return filter.filters.some((each) => this.#matchesFilter(each, current));
       case 'every':
-        return filter.filters.every((each) => this.#accepts(each, current));
+        return filter.filters.every((each) => this.#matchesFilter(each, current));
       case 'exists':
         return this.#valuesOf(filter.term, current).length > 0;
       case 'compare': {
@@ -130,20 +134,23 @@ class Selection {
     }
   }
 
-  #valuesOf(term: Term, current: Json): readonly Json[] {
+  #valuesOf(term: FilterOperand, current: Json): readonly Json[] {
     if (term.kind === 'constant') return [term.value];
     if (term.kind === 'current') return this.run(current, term.steps).map(({ value }) => value);
-    this.#rootTerms ??= new Map();
-    const values = this.#rootTerms.get(term) ?? this.run(this.#root, term.steps).map(({ value }) => value);
-    this.#rootTerms.set(term, values);
+    this.#valuesByRootOperand ??= new Map();
+    const values =
+      this.#valuesByRootOperand.get(term) ?? this.run(this.#root, term.steps).map(({ value }) => value);
+    this.#valuesByRootOperand.set(term, values);
     return values;
   }
 
   #compare(a: Json, operator: Operator, b: Json): boolean {
-    this.#spend(comparisonWork(a, b));
+    this.#spendWork(comparisonWork(a, b));
     if (operator === '==' || operator === '!=') return areEqual(a, b, false);
     if (operator === '=~')
-      return typeof a === 'string' && typeof b === 'string' && this.#regex(b).test(toText(a), this.#spend);
+      return (
+        typeof a === 'string' && typeof b === 'string' && this.#regex(b).test(toText(a), this.#spendWork)
+      );
     const order = compareValues(a, b);
     return order === 0 ? operator.endsWith('=') : operator[0] === '<' ? order < 0 : order > 0;
   }
@@ -153,22 +160,25 @@ class Selection {
     let regex = this.#regexes.get(pattern);
     if (regex === undefined) {
       this.#regexes.set(pattern, (regex = new Regex(toText(pattern))));
-      this.#spend(regex.stateCount + pattern.length);
+      this.#spendWork(regex.stateCount + pattern.length);
     }
     return regex;
   }
 }
 
 /** Free heap space is checked once for this many matches. */
-const MATCH_BATCH = 2 ** 14;
+const MATCHES_PER_HEAP_CHECK = 2 ** 14;
 
 function addMatch(found: Match[], match: Match): void {
-  if (found.push(match) % MATCH_BATCH === 0 && !processMemoryBudget.take(MATCH_BATCH * MATCH_BYTES))
+  if (
+    found.push(match) % MATCHES_PER_HEAP_CHECK === 0 &&
+    !processMemoryBudget.take(MATCHES_PER_HEAP_CHECK * MATCH_BYTES)
+  )
     throw REPLY_TOO_LARGE;
 }
 
 /** Converts an index that may count from the end. As in Redis, one that is too negative means the first element. */
-function clamp(index: number, length: number): number {
+function clampIndex(index: number, length: number): number {
   return index < 0 ? Math.max(0, length + index) : Math.min(Math.abs(index), length);
 }
 

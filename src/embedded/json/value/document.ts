@@ -46,9 +46,9 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   }
 
   /** Returns the value that is now in the place of a match, or undefined if an earlier change has removed that place. */
-  current({ parent, key }: Match): Json | undefined {
+  currentValueAt({ parent, key }: Match): Json | undefined {
     if (parent === undefined) return this.#root;
-    const container = this.current(parent);
+    const container = this.currentValueAt(parent);
     if (typeof key === 'number') return Array.isArray(container) ? container[key] : undefined;
     return container instanceof Members ? container.get(key) : undefined;
   }
@@ -61,8 +61,8 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
       this.#bytes = bytes;
       return;
     }
-    this.#bytes += bytes - deepBytes(this.current(match) as Json);
-    const container = this.current(parent);
+    this.#bytes += bytes - deepBytes(this.currentValueAt(match) as Json);
+    const container = this.currentValueAt(parent);
     if (typeof key === 'number') (container as Json[])[key] = value;
     else (container as JsonObject).set(key, value);
   }

@@ -4,11 +4,11 @@ import { REPLY_TOO_LARGE } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
 import {
   type Container,
-  ESCAPED,
   isContainer,
   isInteger,
   type Json,
   type JsonNumber,
+  NEEDS_ESCAPE_PATTERN,
   numericValue,
 } from './json.ts';
 
@@ -19,18 +19,18 @@ export interface Layout {
   readonly space: string;
 }
 
-export const COMPACT: Layout = { indent: '', newline: '', space: '' };
+export const COMPACT_LAYOUT: Layout = { indent: '', newline: '', space: '' };
 
 /** The output is flattened in pieces of this length, because a rope of short strings takes many times its length. */
 const CHUNK_LENGTH = 2 ** 16;
 
 /** @throws ErrorReply if the text would be longer than a string can be */
-export function formatJson(value: Json, layout = COMPACT): ByteString {
+export function formatJson(value: Json, layout = COMPACT_LAYOUT): ByteString {
   return new Formatter(layout, false).format(value);
 }
 
 /** Like `formatJson`, but stops if the heap is nearly full. A reply can be far longer than its document. */
-export function formatReply(value: Json, layout = COMPACT): ByteString {
+export function formatReply(value: Json, layout = COMPACT_LAYOUT): ByteString {
   return new Formatter(layout, true).format(value);
 }
 
@@ -48,17 +48,17 @@ class Formatter {
   }
 
   format(value: Json): ByteString {
-    this.#value(value, 0);
+    this.#writeValue(value, 0);
     return bytes(this.#output + this.#chunk);
   }
 
-  #value(value: Json, depth: number): void {
+  #writeValue(value: Json, depth: number): void {
     if (typeof value === 'string') this.#write(quote(value));
-    else if (isContainer(value)) this.#container(value, depth);
+    else if (isContainer(value)) this.#writeContainer(value, depth);
     else this.#write(value === null || typeof value === 'boolean' ? `${value}` : formatNumber(value));
   }
 
-  #container(container: Container, depth: number): void {
+  #writeContainer(container: Container, depth: number): void {
     const isArray = Array.isArray(container);
     let count = 0;
     this.#write(isArray ? '[' : '{');
@@ -66,7 +66,7 @@ class Formatter {
       if (count++ > 0) this.#write(',');
       this.#breakLine(depth + 1);
       if (typeof name === 'string') this.#write(`${quote(name)}:${this.#layout.space}`);
-      this.#value(value, depth + 1);
+      this.#writeValue(value, depth + 1);
     });
     if (count > 0) this.#breakLine(depth);
     this.#write(isArray ? ']' : '}');
@@ -90,7 +90,7 @@ class Formatter {
 
 /** JSON.stringify leaves the characters from 0x7f to 0xff alone, so it works on UTF-8 bytes. */
 function quote(text: ByteString): string {
-  return text.search(ESCAPED) < 0 ? `"${text}"` : JSON.stringify(text);
+  return text.search(NEEDS_ESCAPE_PATTERN) < 0 ? `"${text}"` : JSON.stringify(text);
 }
 
 /** Formats a number. A float always has a point or an exponent, and uses the exponent below 1e-5 and from 1e16. */

@@ -7,7 +7,7 @@ import { stringHeapBytes } from '../../keyspace/value/value-size.ts';
 import { Members } from './members.ts';
 
 /** A float without a fraction, such as `2.0` or `1e300`. Other floats are plain numbers, which saves an object each. */
-export class WholeFloat {
+export class IntegralFloat {
   readonly value: number;
   constructor(value: number) {
     this.value = value;
@@ -15,7 +15,7 @@ export class WholeFloat {
 }
 
 /** An integer is a `number` if it is safe, and otherwise a `bigint` from -2^63 to 2^64 - 1. */
-export type JsonNumber = number | bigint | WholeFloat;
+export type JsonNumber = number | bigint | IntegralFloat;
 export type JsonObject = Members<Json>;
 export type Container = Json[] | JsonObject;
 export type Json = null | boolean | ByteString | JsonNumber | Container;
@@ -32,7 +32,7 @@ export function typeOfJson(value: Json): JsonType {
 }
 
 export function isNumber(value: Json): value is JsonNumber {
-  return typeof value === 'number' || typeof value === 'bigint' || value instanceof WholeFloat;
+  return typeof value === 'number' || typeof value === 'bigint' || value instanceof IntegralFloat;
 }
 
 export function isInteger(value: JsonNumber): boolean {
@@ -44,7 +44,7 @@ export function isContainer(value: Json | undefined): value is Container {
 }
 
 export function makeFloat(value: number): JsonNumber {
-  return Number.isInteger(value) ? new WholeFloat(value) : value;
+  return Number.isInteger(value) ? new IntegralFloat(value) : value;
 }
 
 export function makeInteger(value: bigint): JsonNumber {
@@ -53,7 +53,7 @@ export function makeInteger(value: bigint): JsonNumber {
 
 /** Returns a number's value, which `<` and `>` compare exactly. */
 export function numericValue(value: JsonNumber): number | bigint {
-  return value instanceof WholeFloat ? value.value : value;
+  return value instanceof IntegralFloat ? value.value : value;
 }
 
 export function cloneJson(value: Json): Json {
@@ -77,34 +77,34 @@ export function areEqual(a: Json, b: Json | undefined, isStrict: boolean): boole
 }
 
 /** Sizes in V8's heap: a reference, a boxed number, an empty array, an empty object, and a member's share of the index. */
-const BYTES = { slot: 8, boxed: 16, array: 48, object: 88, member: 8 } as const;
+const HEAP_BYTES = { slot: 8, boxed: 16, array: 48, object: 88, member: 8 } as const;
 
 /** Matches the characters that JSON text must escape. */
-export const ESCAPED = /["\\\x00-\x1f]/g;
+export const NEEDS_ESCAPE_PATTERN = /["\\\x00-\x1f]/g;
 
 /**
  * Estimates a value's heap size, without its elements. A string also counts its escapes, so that the JSON text of a
  * value is never more than twice as long as the estimate.
  */
 export function shallowBytes(value: Json): number {
-  if (typeof value === 'string') return BYTES.slot + stringHeapBytes(value) + escapeBytes(value);
-  if (typeof value === 'number') return BYTES.slot + ((value | 0) === value ? 0 : BYTES.boxed);
-  if (value === null || typeof value === 'boolean') return BYTES.slot;
-  if (isNumber(value)) return BYTES.slot + 3 * BYTES.boxed;
-  return BYTES.slot + (Array.isArray(value) ? BYTES.array : BYTES.object);
+  if (typeof value === 'string') return HEAP_BYTES.slot + stringHeapBytes(value) + escapeBytes(value);
+  if (typeof value === 'number') return HEAP_BYTES.slot + ((value | 0) === value ? 0 : HEAP_BYTES.boxed);
+  if (value === null || typeof value === 'boolean') return HEAP_BYTES.slot;
+  if (isNumber(value)) return HEAP_BYTES.slot + 3 * HEAP_BYTES.boxed;
+  return HEAP_BYTES.slot + (Array.isArray(value) ? HEAP_BYTES.array : HEAP_BYTES.object);
 }
 
 /** A control character can take six bytes as text, so it counts as three. */
 function escapeBytes(text: ByteString): number {
   let count = 0;
-  for (let at = text.search(ESCAPED); at >= 0 && at < text.length; at++)
+  for (let at = text.search(NEEDS_ESCAPE_PATTERN); at >= 0 && at < text.length; at++)
     if (text.charCodeAt(at) < 0x20) count += 2;
   return count;
 }
 
 /** Estimates the heap size of an object's member, without its value. */
 export function memberBytes(name: ByteString): number {
-  return BYTES.member + shallowBytes(name);
+  return HEAP_BYTES.member + shallowBytes(name);
 }
 
 /** Estimates the heap size of a value with all its elements. */

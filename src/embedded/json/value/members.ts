@@ -6,7 +6,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 
 /** Up to this many members, a linear search is as fast as an index. */
-const MAX_UNINDEXED = 16;
+const MAX_UNINDEXED_MEMBERS = 16;
 
 export class Members<Value> {
   /** Names and values, alternating. */
@@ -36,7 +36,7 @@ export class Members<Value> {
     }
     this.#index?.set(name, items.length);
     items.push(name, value);
-    if (this.#index === undefined && this.size > MAX_UNINDEXED)
+    if (this.#index === undefined && this.size > MAX_UNINDEXED_MEMBERS)
       this.#index = new Map(this.keys().map((each, index) => [each, 2 * index]));
   }
 

@@ -39,7 +39,7 @@ function roundTo(value: number, { exponentBits, fractionBits }: FloatFormat): nu
 }
 
 /** Returns the shortest decimal that rounds to the same narrow float: 0.1 instead of 0.0999755859375. */
-export function narrowed(value: number, format: FloatFormat): number {
+export function toShortestNarrowDecimal(value: number, format: FloatFormat): number {
   if (format === FLOAT_FORMATS.FP64) return value;
   const rounded = roundTo(value, format);
   // Redis prints 16-bit floats without a fraction exactly.
@@ -58,7 +58,7 @@ export function narrowArrays(value: Json, format: FloatFormat): Json {
   if (!Array.isArray(value) || !value.every(isNumber))
     return value.map((each: Json) => narrowArrays(each, format));
   return value.map((number) => {
-    const float = narrowed(Number(numericValue(number)), format);
+    const float = toShortestNarrowDecimal(Number(numericValue(number)), format);
     if (Number.isNaN(float)) throw new ErrorReply(`value out of range for ${format.name}`);
     return makeFloat(float);
   });

@@ -34,7 +34,7 @@ export function checkUtf8(text: ByteString): void {
 /** @throws ErrorReply if the text is invalid, too deep or too large */
 export function parseJson(text: ByteString, maxDepth = MAX_ARGUMENT_DEPTH): ParsedJson {
   checkUtf8(text);
-  return new Parser(text, maxDepth).document();
+  return new Parser(text, maxDepth).parseDocument();
 }
 
 const [QUOTE, COMMA, COLON, BACKSLASH] = [0x22, 0x2c, 0x3a, 0x5c];
@@ -47,83 +47,83 @@ const LITERALS = new Map<string | undefined, Json>([
 const ESCAPES = new Map([...'"\\/bfnrt'].map((letter, i) => [letter, '"\\/\b\f\n\r\t'[i]]));
 
 /** An integer with up to this many characters is always safe. */
-const SAFE_DIGITS = 15;
+const MAX_SAFE_DIGITS = 15;
 /** No 64-bit integer has more characters than this. */
-const INTEGER_DIGITS = 20;
+const MAX_INTEGER_DIGITS = 20;
 /** V8 copies a shorter substring. A longer one would keep the whole text in memory, so we copy it ourselves. */
-const SLICED_LENGTH = 13;
+const MIN_SLICED_STRING_LENGTH = 13;
 
 class Parser {
   readonly #text: ByteString;
   readonly #maxDepth: number;
   readonly #meter = new SizeMeter();
   #buffer: Buffer | undefined;
-  #at = 0;
-  #deepest = 0;
+  #offset = 0;
+  #deepestNesting = 0;
 
   constructor(text: ByteString, maxDepth: number) {
     this.#text = text;
     this.#maxDepth = maxDepth;
   }
 
-  document(): ParsedJson {
-    const value = this.#value(0);
+  parseDocument(): ParsedJson {
+    const value = this.#parseValue(0);
     if (!Number.isNaN(this.#peek())) this.#fail('trailing characters');
-    return { value, bytes: this.#meter.bytes, depth: this.#deepest };
+    return { value, bytes: this.#meter.bytes, depth: this.#deepestNesting };
   }
 
   /** Skips whitespace, and returns the code of the next character, or NaN at the end. */
   #peek(): number {
-    let code = this.#text.charCodeAt(this.#at);
+    let code = this.#text.charCodeAt(this.#offset);
     while (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09)
-      code = this.#text.charCodeAt(++this.#at);
+      code = this.#text.charCodeAt(++this.#offset);
     return code;
   }
 
-  #value(depth: number): Json {
+  #parseValue(depth: number): Json {
     const code = this.#peek();
     let value: Json;
-    if (code === QUOTE) value = this.#string();
-    else if (code === OPEN_OBJECT) value = this.#object(this.#descend(depth));
-    else if (code === OPEN_ARRAY) value = this.#array(this.#descend(depth));
-    else value = code === 0x2d || isDigit(code) ? this.#number() : this.#literal();
+    if (code === QUOTE) value = this.#parseString();
+    else if (code === OPEN_OBJECT) value = this.#parseObject(this.#descend(depth));
+    else if (code === OPEN_ARRAY) value = this.#parseArray(this.#descend(depth));
+    else value = code === 0x2d || isDigit(code) ? this.#parseNumber() : this.#parseLiteral();
     this.#meter.add(shallowBytes(value));
     return value;
   }
 
   #descend(depth: number): number {
     if (depth >= this.#maxDepth) this.#fail('recursion limit exceeded');
-    this.#at++;
-    this.#deepest = Math.max(this.#deepest, depth + 1);
+    this.#offset++;
+    this.#deepestNesting = Math.max(this.#deepestNesting, depth + 1);
     return depth + 1;
   }
 
-  #array(depth: number): Json[] {
+  #parseArray(depth: number): Json[] {
     const array: Json[] = [];
-    while (this.#hasItem(CLOSE_ARRAY, array.length === 0)) array.push(this.#value(depth));
+    while (this.#advanceToNextItem(CLOSE_ARRAY, array.length === 0)) array.push(this.#parseValue(depth));
     // `push` leaves spare capacity, which the copy drops.
     return array.slice();
   }
 
-  #object(depth: number): JsonObject {
+  #parseObject(depth: number): JsonObject {
     const object: JsonObject = new Members();
-    while (this.#hasItem(CLOSE_OBJECT, object.size === 0)) {
+    while (this.#advanceToNextItem(CLOSE_OBJECT, object.size === 0)) {
       if (this.#peek() !== QUOTE) this.#fail('key must be a string');
-      const name = this.#string();
+      const name = this.#parseString();
       if (this.#peek() !== COLON) this.#fail('expected `:`', 'an object');
-      this.#at++;
+      this.#offset++;
       const replaced = object.get(name);
       this.#meter.add(replaced === undefined ? memberBytes(name) : -deepBytes(replaced));
-      object.set(name, this.#value(depth));
+      object.set(name, this.#parseValue(depth));
     }
     return object.compact();
   }
 
   /** Consumes the comma before the next item, or the closing bracket. Returns whether an item follows. */
-  #hasItem(close: number, isFirst: boolean): boolean {
+  #advanceToNextItem(close: number, isFirst: boolean): boolean {
     const code = this.#peek();
     if (code === close) {
-      this.#at++;
+      this.#offset++;
       return false;
     }
     if (isFirst ? Number.isNaN(code) : code !== COMMA)
@@ -132,121 +132,125 @@ class Parser {
         close === CLOSE_ARRAY ? 'a list' : 'an object',
       );
     if (isFirst) return true;
-    this.#at++;
+    this.#offset++;
     if (this.#peek() === close) this.#fail('trailing comma');
     return true;
   }
 
-  #literal(): Json {
-    const value = LITERALS.get(this.#text[this.#at]);
+  #parseLiteral(): Json {
+    const value = LITERALS.get(this.#text[this.#offset]);
     if (value === undefined) return this.#fail('expected value');
     for (const letter of String(value)) {
-      if (this.#text[this.#at] !== letter) this.#fail('expected ident');
-      this.#at++;
+      if (this.#text[this.#offset] !== letter) this.#fail('expected ident');
+      this.#offset++;
     }
     return value;
   }
 
-  #number(): Json {
+  #parseNumber(): Json {
     const text = this.#text;
-    const start = this.#at;
-    if (text[this.#at] === '-') this.#at++;
-    if (text[this.#at] !== '0') this.#digits();
-    else if (isDigit(text.charCodeAt(++this.#at))) this.#fail('invalid number');
-    const integerEnd = this.#at;
-    if (text[this.#at] === '.') {
-      this.#at++;
-      this.#digits();
+    const start = this.#offset;
+    if (text[this.#offset] === '-') this.#offset++;
+    if (text[this.#offset] !== '0') this.#skipDigits();
+    else if (isDigit(text.charCodeAt(++this.#offset))) this.#fail('invalid number');
+    const integerEnd = this.#offset;
+    if (text[this.#offset] === '.') {
+      this.#offset++;
+      this.#skipDigits();
     }
-    if (text[this.#at] === 'e' || text[this.#at] === 'E') {
-      this.#at += text[this.#at + 1] === '+' || text[this.#at + 1] === '-' ? 2 : 1;
-      this.#digits();
+    if (text[this.#offset] === 'e' || text[this.#offset] === 'E') {
+      this.#offset += text[this.#offset + 1] === '+' || text[this.#offset + 1] === '-' ? 2 : 1;
+      this.#skipDigits();
     }
-    const written = text.slice(start, this.#at);
-    if (this.#at === integerEnd && written !== '-0' && written.length <= INTEGER_DIGITS) {
-      if (written.length <= SAFE_DIGITS) return Number(written);
+    const written = text.slice(start, this.#offset);
+    if (this.#offset === integerEnd && written !== '-0' && written.length <= MAX_INTEGER_DIGITS) {
+      if (written.length <= MAX_SAFE_DIGITS) return Number(written);
       const exact = BigInt(written);
       if (exact >= -(2n ** 63n) && exact < 2n ** 64n) return makeInteger(exact);
     }
     const value = Number(written);
     if (Number.isFinite(value)) return makeFloat(value);
-    this.#at--;
+    this.#offset--;
     return this.#fail('number out of range');
   }
 
-  #digits(): void {
-    if (!isDigit(this.#text.charCodeAt(this.#at))) this.#fail('invalid number');
-    while (isDigit(this.#text.charCodeAt(this.#at))) this.#at++;
+  #skipDigits(): void {
+    if (!isDigit(this.#text.charCodeAt(this.#offset))) this.#fail('invalid number');
+    while (isDigit(this.#text.charCodeAt(this.#offset))) this.#offset++;
   }
 
-  #string(): ByteString {
+  #parseString(): ByteString {
     const text = this.#text;
-    const start = this.#at + 1;
+    const start = this.#offset + 1;
     let at = start;
     let code = text.charCodeAt(at);
     while (code !== QUOTE && code !== BACKSLASH && code >= 0x20) code = text.charCodeAt(++at);
-    this.#at = at;
-    if (code !== QUOTE) return this.#escapedString(start);
-    this.#at++;
-    return bytes(at - start < SLICED_LENGTH ? text.slice(start, at) : this.#bytes().latin1Slice(start, at));
+    this.#offset = at;
+    if (code !== QUOTE) return this.#parseEscapedString(start);
+    this.#offset++;
+    return bytes(
+      at - start < MIN_SLICED_STRING_LENGTH
+        ? text.slice(start, at)
+        : this.#textAsBuffer().latin1Slice(start, at),
+    );
   }
 
   /** Reads the rest of a string, unescaping it in place. An escape is always longer than what it stands for. */
-  #escapedString(start: number): ByteString {
-    const buffer = this.#bytes();
-    let end = this.#at;
-    for (let code = buffer[this.#at]; code !== QUOTE; code = buffer[this.#at]) {
+  #parseEscapedString(start: number): ByteString {
+    const buffer = this.#textAsBuffer();
+    let end = this.#offset;
+    for (let code = buffer[this.#offset]; code !== QUOTE; code = buffer[this.#offset]) {
       if (code === undefined || code < 0x20)
         this.#fail('control character (\\u0000-\\u001F) found while parsing a string', 'a string');
-      this.#at++;
-      if (code === BACKSLASH) end += buffer.latin1Write(this.#escape(), end);
+      this.#offset++;
+      if (code === BACKSLASH) end += buffer.latin1Write(this.#parseEscape(), end);
       else buffer[end++] = code;
     }
-    this.#at++;
+    this.#offset++;
     return bytes(buffer.latin1Slice(start, end));
   }
 
-  #bytes(): Buffer {
+  #textAsBuffer(): Buffer {
     return (this.#buffer ??= toBuffer(this.#text));
   }
 
   /** Reads what follows a backslash, and returns it as UTF-8. */
-  #escape(): string {
-    const letter = this.#text[this.#at] ?? '';
+  #parseEscape(): string {
+    const letter = this.#text[this.#offset] ?? '';
     if (letter !== 'u' && !ESCAPES.has(letter)) this.#fail('invalid escape', 'a string');
-    this.#at++;
+    this.#offset++;
     if (letter !== 'u') return ESCAPES.get(letter) as string;
-    const unit = this.#hex();
+    const unit = this.#parseHexDigits();
     if (unit < 0xd800 || unit > 0xdfff) return fromText(String.fromCharCode(unit));
     if (unit < 0xdc00) {
-      if (!this.#text.startsWith('\\u', this.#at)) this.#fail('unexpected end of hex escape', 'a string');
-      this.#at += 2;
-      const low = this.#hex();
+      if (!this.#text.startsWith('\\u', this.#offset)) this.#fail('unexpected end of hex escape', 'a string');
+      this.#offset += 2;
+      const low = this.#parseHexDigits();
       if (low >= 0xdc00 && low <= 0xdfff) return fromText(String.fromCharCode(unit, low));
     }
-    this.#at--;
+    this.#offset--;
     return this.#fail('lone leading surrogate in hex escape');
   }
 
-  #hex(): number {
-    const digits = this.#text.slice(this.#at, this.#at + 4);
-    this.#at += 3;
+  #parseHexDigits(): number {
+    const digits = this.#text.slice(this.#offset, this.#offset + 4);
+    this.#offset += 3;
     if (!/^[\da-f]{4}$/i.test(digits)) this.#fail('invalid escape', 'a string');
-    this.#at++;
+    this.#offset++;
     return Number.parseInt(digits, 16);
   }
 
   /** Reports a problem at the current character. At the end of the text, it reports what is `unfinished` instead. */
   #fail(problem: string, unfinished = 'a value'): never {
     const text = this.#text;
-    const end = Math.min(this.#at + 1, text.length);
+    const end = Math.min(this.#offset + 1, text.length);
     let line = 1;
     let lineStart = 0;
     for (let at = text.indexOf('\n'); at >= 0 && at < end; at = text.indexOf('\n', at + 1)) {
       line++;
       lineStart = at + 1;
     }
-    const message = this.#at >= text.length ? `EOF while parsing ${unfinished}` : problem;
+    const message = this.#offset >= text.length ? `EOF while parsing ${unfinished}` : problem;
     throw new ErrorReply(`${message} at line ${line} column ${end - lineStart}`);
   }
 }

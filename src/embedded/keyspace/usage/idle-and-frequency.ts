@@ -13,7 +13,7 @@ export interface IdleAndFrequency {
 }
 
 /** The state needed to decode a key's LRU/LFU mark. */
-export interface MarkReader {
+export interface AccessStampContext {
   readonly idleClock: number;
   /** Encodes and decodes LFU access counts. Undefined unless an LFU policy is active. */
   readonly lfuCounter: LfuCounter | undefined;
@@ -21,7 +21,7 @@ export interface MarkReader {
 
 /** Decodes a key's mark (see key-access.ts). */
 export function decodeIdleAndFrequency(
-  { idleClock, lfuCounter }: MarkReader,
+  { idleClock, lfuCounter }: AccessStampContext,
   mark: number,
 ): IdleAndFrequency {
   if (lfuCounter !== undefined) return { frequency: lfuCounter.countOf(mark) };
@@ -32,8 +32,8 @@ export function decodeIdleAndFrequency(
  * Encodes an idle time or frequency as a key's mark (see key-access.ts). LFU policies need `frequency`, and the others
  * need `idleSeconds`. Returns undefined if the needed value is missing.
  */
-export function encodeMark(
-  { idleClock, lfuCounter }: MarkReader,
+export function encodeAccessStamp(
+  { idleClock, lfuCounter }: AccessStampContext,
   { idleSeconds, frequency }: IdleAndFrequency,
 ): number | undefined {
   if (lfuCounter !== undefined) return frequency === undefined ? undefined : lfuCounter.markFor(frequency);
@@ -45,13 +45,13 @@ export function encodeMark(
  * doesn't use is ignored.
  */
 export function setIdleAndFrequency(
-  reader: MarkReader,
+  reader: AccessStampContext,
   {
     db,
     key,
   }: { readonly db: { setAccessMark(key: ByteString, mark: number): void }; readonly key: ByteString },
   facts: IdleAndFrequency,
 ): void {
-  const mark = encodeMark(reader, facts);
+  const mark = encodeAccessStamp(reader, facts);
   if (mark !== undefined) db.setAccessMark(key, mark);
 }

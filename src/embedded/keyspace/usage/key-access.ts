@@ -1,18 +1,18 @@
 /**
- * KeyAccess: the access data for each key in a database, stored as one number per slot, called the mark (the `lru` field
+ * KeyAccessStamps: the access data for each key in a database, stored as one number per slot, called the mark (the `lru` field
  * in Redis). It holds the last access time, or the access frequency under an LFU policy. Eviction and OBJECT read it.
  */
 
-/** Determines how a key's access data (its mark) is updated: from the LRU clock, or by a AccessRule. */
+/** Determines how a key's access data (its mark) is updated: from the LRU clock, or by a AccessStampPolicy. */
 export interface AccessClock {
   /** The LRU clock: Unix time in seconds, updated periodically. An accessed key gets this value as its mark. */
   readonly idleClock: number;
   /** If set, this rule computes each key's access data (its mark), and the LRU clock isn't used. */
-  readonly accessRule: AccessRule | undefined;
+  readonly accessRule: AccessStampPolicy | undefined;
 }
 
 /** Computes a key's access data (its mark) when that data isn't a plain access time, for example an LFU counter. */
-export interface AccessRule {
+export interface AccessStampPolicy {
   /** Returns the initial access data (the mark) for a new key. */
   first(): number;
   /** Returns the updated access data (the mark) for a key that has just been accessed. */
@@ -27,18 +27,18 @@ const MIN_CAPACITY = 16;
  * Stores each key's last access time or LFU counter (its mark), by slot. The owning database must call `begin` for
  * every new slot, and `move` for every slot that moves.
  */
-export class KeyAccess {
-  #marks = new Uint32Array(MIN_CAPACITY);
+export class KeyAccessStamps {
+  #stamps = new Uint32Array(MIN_CAPACITY);
 
   /** Preallocates `count` slots. Only call this while no slots are in use. */
   reserve(count: number): void {
-    this.#marks = new Uint32Array(Math.max(MIN_CAPACITY, count));
+    this.#stamps = new Uint32Array(Math.max(MIN_CAPACITY, count));
   }
 
   /** Records an access to the key in `slot`. */
   touch(slot: number, clock: AccessClock): void {
     const rule = clock.accessRule;
-    this.#marks[slot] = rule === undefined ? clock.idleClock : rule.next(this.#marks[slot] as number);
+    this.#stamps[slot] = rule === undefined ? clock.idleClock : rule.next(this.#stamps[slot] as number);
   }
 
   /**
@@ -46,31 +46,31 @@ export class KeyAccess {
    * one access instead of two.
    */
   touchAgain(slot: number, clock: AccessClock): void {
-    if (clock.accessRule === undefined) this.#marks[slot] = clock.idleClock;
+    if (clock.accessRule === undefined) this.#stamps[slot] = clock.idleClock;
   }
 
   /** Initialises the last access time or LFU counter for a new key in `slot`. */
   begin(slot: number, clock: AccessClock): void {
-    if (slot >= this.#marks.length) this.#grow();
-    this.#marks[slot] = clock.accessRule === undefined ? clock.idleClock : clock.accessRule.first();
+    if (slot >= this.#stamps.length) this.#grow();
+    this.#stamps[slot] = clock.accessRule === undefined ? clock.idleClock : clock.accessRule.first();
   }
 
   /** Call this when a key moves from slot `from` to slot `to`. */
   move(from: number, to: number): void {
-    this.#marks[to] = this.#marks[from] as number;
+    this.#stamps[to] = this.#stamps[from] as number;
   }
 
   markOf(slot: number): number {
-    return this.#marks[slot] as number;
+    return this.#stamps[slot] as number;
   }
 
   setMark(slot: number, mark: number): void {
-    this.#marks[slot] = mark;
+    this.#stamps[slot] = mark;
   }
 
   /** Returns the eviction score of the key in `slot`. Keys with higher scores are evicted first. */
   ageOf(slot: number, clock: AccessClock): number {
-    const mark = this.#marks[slot] as number;
+    const mark = this.#stamps[slot] as number;
     return clock.accessRule === undefined ? clock.idleClock - mark : clock.accessRule.ageOf(mark);
   }
 
@@ -79,18 +79,18 @@ export class KeyAccess {
    * switches between LRU and LFU.
    */
   restart(clock: AccessClock): void {
-    this.#marks.fill(clock.accessRule === undefined ? clock.idleClock : clock.accessRule.first());
+    this.#stamps.fill(clock.accessRule === undefined ? clock.idleClock : clock.accessRule.first());
   }
 
-  clone(): KeyAccess {
-    const copy = new KeyAccess();
-    copy.#marks = this.#marks.slice();
+  clone(): KeyAccessStamps {
+    const copy = new KeyAccessStamps();
+    copy.#stamps = this.#stamps.slice();
     return copy;
   }
 
   #grow(): void {
-    const grown = new Uint32Array(this.#marks.length * 2);
-    grown.set(this.#marks);
-    this.#marks = grown;
+    const grown = new Uint32Array(this.#stamps.length * 2);
+    grown.set(this.#stamps);
+    this.#stamps = grown;
   }
 }

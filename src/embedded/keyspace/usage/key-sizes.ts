@@ -11,7 +11,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { StringPool } from '../../../base/structs/string-pool.ts';
 import type { SetValue } from '../value/set.ts';
 import { elementCount, type MeasureOptions, type ObjectValue, type Value } from '../value/value.ts';
-import { plainBytes, stringHeapBytes, valueBytes } from '../value/value-size.ts';
+import { primitiveHeapBytes, stringHeapBytes, valueBytes } from '../value/value-size.ts';
 
 /** Totals across all databases of an engine. */
 export interface DataSize {
@@ -33,7 +33,7 @@ const MAX_FULLY_MEASURED_SIZE = 1024;
 /**
  * The number of elements that are sampled to estimate the size of a collection that is too large to measure in full.
  */
-const SAMPLES = 256;
+const SAMPLE_COUNT = 256;
 const MIN_CAPACITY = 16;
 
 /** A key with its value and expire time. */
@@ -56,77 +56,77 @@ function keyOverheadBytes({ key, expiresAtMs }: Entry): number {
 /** The state of a large collection, whose size is adjusted incrementally. */
 interface LargeCollection {
   /** The element count at the last update. */
-  count: number;
+  elementCount: number;
   /** The number of elements that may have been overwritten since the last measurement. */
-  overwrites: number;
+  overwriteCount: number;
 }
 
 export class KeySizes {
   readonly #totals: DataSize;
   /** The number of bytes that this database contributes to the engine-wide total in `#totals`. */
-  #ownBytes = 0;
+  #databaseBytes = 0;
   /** The size of each key and its value, by slot. 0 for a key that hasn't been measured yet. */
-  #bytes = new Float64Array(MIN_CAPACITY);
+  #bytesBySlot = new Float64Array(MIN_CAPACITY);
   /** The large collections, by slot. All other values are measured in full. */
-  readonly #large = new Map<number, LargeCollection>();
+  readonly #largeCollectionsBySlot = new Map<number, LargeCollection>();
 
   constructor(all: DataSize) {
     this.#totals = all;
   }
 
   /** Updates the size of the key in `slot` after the command `argv` modified it. */
-  changed(slot: number, entry: Entry, argv: readonly ByteString[]): void {
-    if (slot >= this.#bytes.length) this.#grow(slot);
+  onKeyChanged(slot: number, entry: Entry, argv: readonly ByteString[]): void {
+    if (slot >= this.#bytesBySlot.length) this.#grow(slot);
     const fixed = keyOverheadBytes(entry);
     const { value } = entry;
     if (typeof value !== 'object') {
-      this.#set(slot, fixed + plainBytes(value));
+      this.#setSlotBytes(slot, fixed + primitiveHeapBytes(value));
       return;
     }
-    const before = (this.#bytes[slot] as number) - fixed;
-    this.#set(slot, Math.round(fixed + this.#valueBytes(slot, value, { argv, before })));
+    const before = (this.#bytesBySlot[slot] as number) - fixed;
+    this.#setSlotBytes(slot, Math.round(fixed + this.#valueBytes(slot, value, { argv, before })));
   }
 
   /** Call this when the value in `slot` is replaced. */
-  replaced(slot: number): void {
-    if (this.#large.size > 0) this.#large.delete(slot);
+  onValueReplaced(slot: number): void {
+    if (this.#largeCollectionsBySlot.size > 0) this.#largeCollectionsBySlot.delete(slot);
   }
 
   /** Call this after the key in `slot` was deleted and the key in `last` was moved into its place. */
   removed(slot: number, last: number): void {
-    if (last >= this.#bytes.length) this.#grow(last);
-    this.#set(slot, 0);
-    this.#bytes[slot] = this.#bytes[last] as number;
-    this.#bytes[last] = 0;
-    if (this.#large.size > 0) this.#moveLarge(last, slot);
+    if (last >= this.#bytesBySlot.length) this.#grow(last);
+    this.#setSlotBytes(slot, 0);
+    this.#bytesBySlot[slot] = this.#bytesBySlot[last] as number;
+    this.#bytesBySlot[last] = 0;
+    if (this.#largeCollectionsBySlot.size > 0) this.#moveLargeCollection(last, slot);
   }
 
   /** Discards all sizes and measures every key in the database again. */
   measureAll(db: { readonly size: number; keyInSlot(slot: number): Entry }): void {
     this.clear();
-    for (let slot = 0; slot < db.size; slot++) this.changed(slot, db.keyInSlot(slot), []);
+    for (let slot = 0; slot < db.size; slot++) this.onKeyChanged(slot, db.keyInSlot(slot), []);
   }
 
   /** Call this after all keys were deleted. */
   clear(): void {
-    this.#totals.bytes -= this.#ownBytes;
-    this.#ownBytes = 0;
-    this.#bytes = new Float64Array(MIN_CAPACITY);
-    this.#large.clear();
+    this.#totals.bytes -= this.#databaseBytes;
+    this.#databaseBytes = 0;
+    this.#bytesBySlot = new Float64Array(MIN_CAPACITY);
+    this.#largeCollectionsBySlot.clear();
   }
 
-  #set(slot: number, bytes: number): void {
-    const grown = bytes - (this.#bytes[slot] as number);
-    this.#bytes[slot] = bytes;
-    this.#ownBytes += grown;
+  #setSlotBytes(slot: number, bytes: number): void {
+    const grown = bytes - (this.#bytesBySlot[slot] as number);
+    this.#bytesBySlot[slot] = bytes;
+    this.#databaseBytes += grown;
     this.#totals.bytes += grown;
   }
 
-  #moveLarge(from: number, to: number): void {
-    const moved = this.#large.get(from);
-    this.#large.delete(from);
-    if (moved === undefined || from === to) this.#large.delete(to);
-    else this.#large.set(to, moved);
+  #moveLargeCollection(from: number, to: number): void {
+    const moved = this.#largeCollectionsBySlot.get(from);
+    this.#largeCollectionsBySlot.delete(from);
+    if (moved === undefined || from === to) this.#largeCollectionsBySlot.delete(to);
+    else this.#largeCollectionsBySlot.set(to, moved);
   }
 
   /** Returns a value's new size, given the command that changed it (`argv`) and its previous size (`before`). */
@@ -135,50 +135,50 @@ export class KeySizes {
     value: ObjectValue,
     { argv, before }: { readonly argv: readonly ByteString[]; readonly before: number },
   ): number {
-    const large = this.#large.get(slot);
+    const large = this.#largeCollectionsBySlot.get(slot);
     if (!isSizedIncrementally(value)) {
-      if (large !== undefined) this.#large.delete(slot);
-      return this.#measure(value, SAMPLES);
+      if (large !== undefined) this.#largeCollectionsBySlot.delete(slot);
+      return this.#measure(value, SAMPLE_COUNT);
     }
     const count = elementCount(value);
     if (large === undefined) {
-      this.#large.set(slot, { count, overwrites: 0 });
-      return this.#measure(value, SAMPLES);
+      this.#largeCollectionsBySlot.set(slot, { elementCount: count, overwriteCount: 0 });
+      return this.#measure(value, SAMPLE_COUNT);
     }
-    const known = large.count;
-    large.count = count;
+    const known = large.elementCount;
+    large.elementCount = count;
     if (count <= MAX_FULLY_MEASURED_SIZE && Math.clz32(count) !== Math.clz32(known))
       return this.#measure(value, 0, large);
     if (count < known) return (before * count) / known;
     if (count > known) return before + (count - known) * addedBytes(value, argv, count - known);
-    large.overwrites++;
-    return large.overwrites * 4 < count ? before : this.#measure(value, SAMPLES, large);
+    large.overwriteCount++;
+    return large.overwriteCount * 4 < count ? before : this.#measure(value, SAMPLE_COUNT, large);
   }
 
   #measure(value: ObjectValue, samples: number, large?: LargeCollection): number {
-    if (large !== undefined) large.overwrites = 0;
+    if (large !== undefined) large.overwriteCount = 0;
     return valueBytes(value, { samples, names: this.#totals.names });
   }
 
   #grow(slot: number): void {
-    const bytes = this.#bytes;
-    this.#bytes = new Float64Array(Math.max(slot + 1, bytes.length * 2));
-    this.#bytes.set(bytes);
+    const bytes = this.#bytesBySlot;
+    this.#bytesBySlot = new Float64Array(Math.max(slot + 1, bytes.length * 2));
+    this.#bytesBySlot.set(bytes);
   }
 }
 
 /** Whether a value's size is adjusted incrementally. False for values that are small or cheap to measure in full. */
 function isSizedIncrementally(value: ObjectValue): boolean {
-  if (!(value.type in ELEMENT_BYTES)) return false;
+  if (!(value.type in ELEMENT_BYTES_BY_TYPE)) return false;
   return (
     elementCount(value) > SMALL_COLLECTION_SIZE && !(value.type === 'set' && (value as SetValue).isIntset)
   );
 }
 
 /** The overhead per element, excluding its strings. Types not listed here are always measured in full. */
-const ELEMENT_BYTES: Readonly<Record<string, number>> = { list: 12, set: 32, hash: 40, zset: 72 };
+const ELEMENT_BYTES_BY_TYPE: Readonly<Record<string, number>> = { list: 12, set: 32, hash: 40, zset: 72 };
 
-/** Estimates the average size of `count` added elements, assuming that they are the command's last arguments. */
+/** Estimates the average size of `elementCount` added elements, assuming that they are the command's last arguments. */
 function addedBytes({ type }: ObjectValue, argv: readonly ByteString[], count: number): number {
   const width = type === 'hash' || type === 'zset' ? 2 : 1;
   const from = Math.max(2, argv.length - count * width);
@@ -189,5 +189,5 @@ function addedBytes({ type }: ObjectValue, argv: readonly ByteString[], count: n
     if (type === 'hash' && i > from) sum += stringHeapBytes(argv[i - 1] as ByteString);
     elements++;
   }
-  return (ELEMENT_BYTES[type] ?? 0) + (elements === 0 ? 0 : sum / elements);
+  return (ELEMENT_BYTES_BY_TYPE[type] ?? 0) + (elements === 0 ? 0 : sum / elements);
 }

@@ -1,9 +1,9 @@
 /**
- * The two rules for updating a key's access data (AccessRule in key-access.ts): LfuCounter counts accesses for the LFU
+ * The two rules for updating a key's access data (AccessStampPolicy in key-access.ts): LfuCounter counts accesses for the LFU
  * policies, and Untouched leaves the data unchanged for CLIENT NO-TOUCH.
  */
 import type { World } from '../../../base/world.ts';
-import type { AccessClock, AccessRule } from './key-access.ts';
+import type { AccessClock, AccessStampPolicy } from './key-access.ts';
 
 /** The initial counter (LFU_INIT_VAL in Redis), which keeps new keys from being evicted first. */
 const INITIAL_COUNT = 5;
@@ -21,7 +21,7 @@ interface LfuSettings {
  * Counts accesses like Redis's evict.c, with a logarithmic counter from 0 to 255 that decays over time. A mark stores
  * the counter in its low 8 bits, and the minute of the last update in the bits above.
  */
-export class LfuCounter implements AccessRule {
+export class LfuCounter implements AccessStampPolicy {
   readonly #clock: Pick<AccessClock, 'idleClock'>;
   readonly #settings: LfuSettings;
 
@@ -36,7 +36,7 @@ export class LfuCounter implements AccessRule {
 
   /** Returns the mark for the given counter, stamped with the current minute. */
   markFor(count: number): number {
-    return (this.#minute() << COUNT_BITS) | count;
+    return (this.#currentMinute() << COUNT_BITS) | count;
   }
 
   next(mark: number): number {
@@ -49,7 +49,7 @@ export class LfuCounter implements AccessRule {
     const count = mark & MAX_COUNT;
     const minutesForOne = this.#settings.config['lfu-decay-time'];
     if (minutesForOne === 0) return count;
-    const minutes = (this.#minute() - (mark >>> COUNT_BITS)) & MINUTES_MASK;
+    const minutes = (this.#currentMinute() - (mark >>> COUNT_BITS)) & MINUTES_MASK;
     return Math.max(0, count - Math.floor(minutes / minutesForOne));
   }
 
@@ -64,7 +64,7 @@ export class LfuCounter implements AccessRule {
     return uses === 0 || this.#settings.world.random() < 1 / (uses + 1);
   }
 
-  #minute(): number {
+  #currentMinute(): number {
     return Math.floor(this.#clock.idleClock / 60) & MINUTES_MASK;
   }
 }
@@ -73,18 +73,18 @@ export class LfuCounter implements AccessRule {
  * The rule for CLIENT NO-TOUCH and the LRM policies, which leaves the access data of existing keys unchanged. New keys
  * are initialised by the rule that was active before.
  */
-export class NoTouchRule implements AccessRule {
+export class NoTouchPolicy implements AccessStampPolicy {
   readonly #clock: AccessClock;
-  readonly #replaced: AccessRule | undefined;
+  readonly #wrappedPolicy: AccessStampPolicy | undefined;
 
-  /** @param clock provides the LRU clock and the active `AccessRule`, which this `NoTouchRule` rule temporarily replaces */
+  /** @param clock provides the LRU clock and the active `AccessStampPolicy`, which this `NoTouchPolicy` rule temporarily replaces */
   constructor(clock: AccessClock) {
     this.#clock = clock;
-    this.#replaced = clock.accessRule;
+    this.#wrappedPolicy = clock.accessRule;
   }
 
   first(): number {
-    return this.#replaced?.first() ?? this.#clock.idleClock;
+    return this.#wrappedPolicy?.first() ?? this.#clock.idleClock;
   }
 
   next(mark: number): number {
@@ -92,6 +92,6 @@ export class NoTouchRule implements AccessRule {
   }
 
   ageOf(mark: number): number {
-    return this.#replaced?.ageOf(mark) ?? this.#clock.idleClock - mark;
+    return this.#wrappedPolicy?.ageOf(mark) ?? this.#clock.idleClock - mark;
   }
 }

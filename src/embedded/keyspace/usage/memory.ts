@@ -26,12 +26,12 @@ export class Memory {
   peakAtMs = 0;
   /** The cached process statistics (see embedded/core/memory/used-memory.ts). */
   ofProcess: ProcessMemory | undefined;
-  #room: Pick<MemoryBudget, 'take'> = processMemoryBudget;
+  #budget: Pick<MemoryBudget, 'take'> = processMemoryBudget;
   /**
    * Bytes left from the last reservation of RESERVATION_BYTES, or negative if the next write must reserve more. Counting down
    * locally keeps the check on each write to 3 ns.
    */
-  #leftBytes = 0;
+  #reservedBytesLeft = 0;
   #isFull = false;
   #isLimited = false;
   /** The arguments of the latest write, used to estimate key sizes while `maxmemory` is set. */
@@ -39,14 +39,14 @@ export class Memory {
 
   /** Lets tests replace the source of free memory. */
   set room(room: Pick<MemoryBudget, 'take'>) {
-    this.#room = room;
-    this.#leftBytes = -1;
+    this.#budget = room;
+    this.#reservedBytesLeft = -1;
   }
 
   /** Whether `maxmemory` is set. If so, every request takes the slow path, which records its arguments in `stored`. */
   set isLimited(isLimited: boolean) {
     this.#isLimited = isLimited;
-    this.#leftBytes = -1;
+    this.#reservedBytesLeft = -1;
     this.#isFull = false;
   }
 
@@ -66,8 +66,8 @@ export class Memory {
   admits(argv: readonly ByteString[]): boolean {
     let size = 0;
     for (let i = 1; i < argv.length; i++) size += ARGUMENT_OVERHEAD_BYTES + (argv[i] as ByteString).length;
-    this.#leftBytes -= size;
-    return this.#leftBytes >= 0 || this.#reserve(argv, size);
+    this.#reservedBytesLeft -= size;
+    return this.#reservedBytesLeft >= 0 || this.#reserve(argv, size);
   }
 
   /** Call this after elements or keys were deleted or shortened. */
@@ -77,16 +77,16 @@ export class Memory {
 
   /** Whether there is enough memory to copy this many elements. If so, that memory is reserved. */
   admitsCopy(elements: number): boolean {
-    return this.#room.take(ELEMENT_BYTES * elements);
+    return this.#budget.take(ELEMENT_BYTES * elements);
   }
 
   #reserve(argv: readonly ByteString[], size: number): boolean {
     if (this.#isLimited) {
       this.stored = argv;
-      return !this.#isFull && this.#room.take(size);
+      return !this.#isFull && this.#budget.take(size);
     }
-    const isThere = this.#room.take(size + RESERVATION_BYTES);
-    this.#leftBytes = isThere ? RESERVATION_BYTES : -1;
+    const isThere = this.#budget.take(size + RESERVATION_BYTES);
+    this.#reservedBytesLeft = isThere ? RESERVATION_BYTES : -1;
     return isThere;
   }
 }

@@ -6,10 +6,10 @@
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { Dict } from '../../../base/structs/dict.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
-import type { GradualWalk } from '../../../base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import type { StringPool } from '../../../base/structs/string-pool.ts';
 import type { SizeLimits } from './size-limits.ts';
-import { TimedKeys } from './timed-keys.ts';
+import { KeyExpiryIndex } from './timed-keys.ts';
 import type { MeasureOptions, ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
 
@@ -26,10 +26,10 @@ export interface HashContext {
 const NO_PAIRS: ByteString[] = [];
 
 export class HashValue implements ObjectValue {
-  #body: ByteString[] | Dict<ByteString> = NO_PAIRS;
+  #storage: ByteString[] | Dict<ByteString> = NO_PAIRS;
   #isListpack = true;
   /** The expire times of fields that have a TTL. Undefined if there are none. */
-  #fieldExpiries: TimedKeys | undefined = undefined;
+  #fieldExpiries: KeyExpiryIndex | undefined = undefined;
   /** Whether any field has ever had a TTL. If so, a listpack keeps reporting the `listpackex` encoding. */
   #hasHadTtl = false;
 
@@ -42,15 +42,15 @@ export class HashValue implements ObjectValue {
     created.#isListpack = isListpack;
     if (pairs.length > MAX_FLAT_PAIRS * 2) {
       const dict = toDict(pairs);
-      created.#body = dict;
+      created.#storage = dict;
       return dict.size * 2 === pairs.length ? created : undefined;
     }
     for (let i = 0; i < pairs.length; i += 2) {
-      const field = at(pairs, i);
+      const field = elementAt(pairs, i);
       if (positionOf(pairs, field, i) >= 0) return undefined;
       pairs[i] = context.fieldNames.share(field);
     }
-    created.#body = pairs.slice();
+    created.#storage = pairs.slice();
     return created;
   }
 
@@ -60,31 +60,31 @@ export class HashValue implements ObjectValue {
 
   /** The number of fields. */
   get size(): number {
-    const body = this.#body;
+    const body = this.#storage;
     return Array.isArray(body) ? body.length >>> 1 : body.size;
   }
 
   get(field: ByteString): ByteString | undefined {
-    const body = this.#body;
+    const body = this.#storage;
     if (!Array.isArray(body)) return body.get(field);
     const at = positionOf(body, field);
     return at < 0 ? undefined : body[at + 1];
   }
 
   findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
-    const body = this.#body;
-    return Array.isArray(body) ? undefined : body.findAhead(requests.map((argv) => argv[2] ?? EMPTY));
+    const body = this.#storage;
+    return Array.isArray(body) ? undefined : body.prefetch(requests.map((argv) => argv[2] ?? EMPTY));
   }
 
   has(field: ByteString): boolean {
-    const body = this.#body;
+    const body = this.#storage;
     return Array.isArray(body) ? positionOf(body, field) >= 0 : body.has(field);
   }
 
   /** Sets a field, and returns true if it is new. */
   set(field: ByteString, value: ByteString, context: HashContext): boolean {
-    this.#checkLength(field, value, context.config);
-    const body = this.#body;
+    this.#convertIfTooLong(field, value, context.config);
+    const body = this.#storage;
     let isNew = true;
     if (!Array.isArray(body)) isNew = body.set(field, value);
     else {
@@ -94,27 +94,29 @@ export class HashValue implements ObjectValue {
       else body[at + 1] = value;
     }
     // Check even if the field isn't new, because the configured limit may have changed.
-    this.#checkCount(context.config);
+    this.#convertIfTooManyFields(context.config);
     return isNew;
   }
 
   /** Sets the field-value pairs in `args`, starting at index `from`. Returns the number of new fields. */
   setPairs(args: readonly ByteString[], from: number, context: HashContext): number {
     const before = this.size;
-    const body = this.#body;
+    const body = this.#storage;
     if (Array.isArray(body) && args.length - from > 2) this.#setFlat(body, args, from, context);
-    else for (let i = from; i < args.length; i += 2) this.set(at(args, i), at(args, i + 1), context);
+    else
+      for (let i = from; i < args.length; i += 2)
+        this.set(elementAt(args, i), elementAt(args, i + 1), context);
     return this.size - before;
   }
 
   /** Whether any field has a TTL. */
-  get expires(): boolean {
+  get hasFieldTtls(): boolean {
     return this.#fieldExpiries !== undefined;
   }
 
   /** The earliest field expire time as Unix time in ms, or Infinity if no field has a TTL. */
-  get firstExpiryMs(): number {
-    return this.#fieldExpiries?.firstMs ?? Number.POSITIVE_INFINITY;
+  get earliestExpiryAtMs(): number {
+    return this.#fieldExpiries?.earliestAtMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Returns a field's expire time as Unix time in ms, or undefined if it has no TTL. */
@@ -124,7 +126,7 @@ export class HashValue implements ObjectValue {
 
   /** Sets the expire time of an existing field. */
   setExpiry(field: ByteString, atMs: number): void {
-    this.#fieldExpiries ??= new TimedKeys();
+    this.#fieldExpiries ??= new KeyExpiryIndex();
     this.#hasHadTtl = true;
     this.#fieldExpiries.set(field, atMs);
   }
@@ -139,8 +141,8 @@ export class HashValue implements ObjectValue {
   /** Deletes the expired fields and returns their names. */
   takeExpired(nowMs: number): readonly ByteString[] {
     const expired: ByteString[] = [];
-    while (this.firstExpiryMs < nowMs) {
-      const field = this.#fieldExpiries?.firstKey as ByteString;
+    while (this.earliestExpiryAtMs < nowMs) {
+      const field = this.#fieldExpiries?.earliestKey as ByteString;
       this.delete(field);
       expired.push(field);
     }
@@ -150,11 +152,11 @@ export class HashValue implements ObjectValue {
   /** Deletes a field. Returns false if it didn't exist. */
   delete(field: ByteString): boolean {
     if (this.#fieldExpiries !== undefined) this.clearExpiry(field);
-    const body = this.#body;
+    const body = this.#storage;
     if (Array.isArray(body)) {
       const position = positionOf(body, field);
       if (position < 0) return false;
-      this.#body = withoutPair(body, position);
+      this.#storage = withoutPair(body, position);
       return true;
     }
     const slot = body.slotOf(field);
@@ -166,19 +168,19 @@ export class HashValue implements ObjectValue {
 
   /** Returns the field at a position from 0 to size - 1. Positions are stable until the next delete. */
   fieldAt(position: number): ByteString {
-    const body = this.#body;
-    return Array.isArray(body) ? at(body, position * 2) : body.keyAt(position);
+    const body = this.#storage;
+    return Array.isArray(body) ? elementAt(body, position * 2) : body.keyAt(position);
   }
 
   /** The value at a position from 0 to size - 1. */
   valueAt(position: number): ByteString {
-    const body = this.#body;
-    return Array.isArray(body) ? at(body, position * 2 + 1) : body.valueAt(position);
+    const body = this.#storage;
+    return Array.isArray(body) ? elementAt(body, position * 2 + 1) : body.valueAt(position);
   }
 
   /** Returns a new flat array (field, value, field, value …) in storage order. */
   pairs(): ByteString[] {
-    const body = this.#body;
+    const body = this.#storage;
     if (Array.isArray(body)) return body.slice();
     const pairs: ByteString[] = [];
     for (let slot = 0; slot < body.size; slot++) pairs.push(body.keyAt(slot), body.valueAt(slot));
@@ -187,13 +189,13 @@ export class HashValue implements ObjectValue {
 
   /** A new array of the fields. */
   fields(): ByteString[] {
-    const body = this.#body;
+    const body = this.#storage;
     return Array.isArray(body) ? body.filter((_, i) => i % 2 === 0) : body.keys.slice();
   }
 
   /** A new array of the values. */
   values(): ByteString[] {
-    const body = this.#body;
+    const body = this.#storage;
     return Array.isArray(body) ? body.filter((_, i) => i % 2 === 1) : body.values.slice();
   }
 
@@ -202,7 +204,7 @@ export class HashValue implements ObjectValue {
    * would encode as a listpack, or that we store as a flat array, is visited in a single call.
    */
   scan(cursor: number, count: number, visit: (field: ByteString, value: ByteString) => void): number {
-    const body = this.#body;
+    const body = this.#storage;
     if (!Array.isArray(body) && !this.#isListpack) return body.scan(cursor, count, visit);
     for (let i = 0; i < this.size; i++) visit(this.fieldAt(i), this.valueAt(i));
     return 0;
@@ -212,12 +214,12 @@ export class HashValue implements ObjectValue {
    * Starts an incremental walk over the pairs as they are now. Returns undefined for a flat hash, which is small, and
    * for a hash with field TTLs, because the walk doesn't preserve old expire times.
    */
-  startWalk(visit: (field: ByteString, value: ByteString) => void): GradualWalk | undefined {
-    return Array.isArray(this.#body) || this.expires ? undefined : this.#body.startWalk(visit);
+  startWalk(visit: (field: ByteString, value: ByteString) => void): IncrementalWalk | undefined {
+    return Array.isArray(this.#storage) || this.hasFieldTtls ? undefined : this.#storage.startWalk(visit);
   }
 
   endWalk(): void {
-    if (!Array.isArray(this.#body)) this.#body.endWalk();
+    if (!Array.isArray(this.#storage)) this.#storage.endWalk();
   }
 
   encoding(): string {
@@ -232,7 +234,7 @@ export class HashValue implements ObjectValue {
     const { size } = this;
     const times = this.#fieldExpiries === undefined ? 0 : 300 + 50 * this.#fieldExpiries.size;
     const values = times + sampledStringBytes(size, (index) => this.valueAt(index), samples);
-    if (!Array.isArray(this.#body))
+    if (!Array.isArray(this.#storage))
       return 250 + 38 * size + values + sampledStringBytes(size, (index) => this.fieldAt(index), samples);
     const ownName = (index: number): ByteString => {
       const field = this.fieldAt(index);
@@ -243,35 +245,35 @@ export class HashValue implements ObjectValue {
 
   clone(): HashValue {
     const copy = new HashValue();
-    const body = this.#body;
-    copy.#body = Array.isArray(body) ? body.slice() : body.clone();
+    const body = this.#storage;
+    copy.#storage = Array.isArray(body) ? body.slice() : body.clone();
     copy.#isListpack = this.#isListpack;
     copy.#fieldExpiries = this.#fieldExpiries?.clone();
     copy.#hasHadTtl = this.#hasHadTtl;
     return copy;
   }
 
-  #checkLength(field: ByteString, value: ByteString, config: SizeLimits): void {
+  #convertIfTooLong(field: ByteString, value: ByteString, config: SizeLimits): void {
     if (!this.#isListpack) return;
     const limit = config['hash-max-listpack-value'];
     if (field.length > limit || value.length > limit) this.#isListpack = false;
   }
 
-  #checkCount(config: SizeLimits): void {
+  #convertIfTooManyFields(config: SizeLimits): void {
     if (this.#isListpack && this.size > config['hash-max-listpack-entries']) this.#isListpack = false;
   }
 
   #append(body: ByteString[], field: ByteString, value: ByteString, context: HashContext): void {
     const { length } = body;
     if (length >= MAX_FLAT_PAIRS * 2) {
-      this.#body = toDict(body);
-      this.#body.set(field, value);
+      this.#storage = toDict(body);
+      this.#storage.set(field, value);
       return;
     }
     const grown = growArray(body, length + 2);
     grown[length] = context.fieldNames.share(field);
     grown[length + 1] = value;
-    this.#body = grown;
+    this.#storage = grown;
   }
 
   /**
@@ -281,15 +283,16 @@ export class HashValue implements ObjectValue {
   #setFlat(body: ByteString[], args: readonly ByteString[], from: number, context: HashContext): void {
     const room = body.length + args.length - from;
     if (room > MAX_FLAT_PAIRS * 2) {
-      for (let i = from; i < args.length; i += 2) this.set(at(args, i), at(args, i + 1), context);
+      for (let i = from; i < args.length; i += 2)
+        this.set(elementAt(args, i), elementAt(args, i + 1), context);
       return;
     }
     let used = body.length;
     let target = body;
     for (let i = from; i < args.length; i += 2) {
-      const field = at(args, i);
-      const value = at(args, i + 1);
-      this.#checkLength(field, value, context.config);
+      const field = elementAt(args, i);
+      const value = elementAt(args, i + 1);
+      this.#convertIfTooLong(field, value, context.config);
       const position = positionOf(target, field, used);
       if (position >= 0) {
         target[position + 1] = value;
@@ -300,12 +303,12 @@ export class HashValue implements ObjectValue {
       target[used + 1] = value;
       used += 2;
     }
-    this.#body = used < target.length ? target.slice(0, used) : target;
-    this.#checkCount(context.config);
+    this.#storage = used < target.length ? target.slice(0, used) : target;
+    this.#convertIfTooManyFields(context.config);
   }
 }
 
-function at(args: readonly ByteString[], position: number): ByteString {
+function elementAt(args: readonly ByteString[], position: number): ByteString {
   return args[position] as ByteString;
 }
 
@@ -317,19 +320,19 @@ function positionOf(pairs: readonly ByteString[], field: ByteString, length = pa
 /** Copies an array into a longer one of exactly `length` elements. `push` would over-allocate. */
 function growArray(pairs: readonly ByteString[], length: number): ByteString[] {
   const grown = new Array<ByteString>(length);
-  for (let i = 0; i < pairs.length; i++) grown[i] = at(pairs, i);
+  for (let i = 0; i < pairs.length; i++) grown[i] = elementAt(pairs, i);
   return grown;
 }
 
 function withoutPair(pairs: readonly ByteString[], position: number): ByteString[] {
   const shorter = new Array<ByteString>(pairs.length - 2);
-  for (let i = 0; i < position; i++) shorter[i] = at(pairs, i);
-  for (let i = position + 2; i < pairs.length; i++) shorter[i - 2] = at(pairs, i);
+  for (let i = 0; i < position; i++) shorter[i] = elementAt(pairs, i);
+  for (let i = position + 2; i < pairs.length; i++) shorter[i - 2] = elementAt(pairs, i);
   return shorter;
 }
 
 function toDict(pairs: readonly ByteString[]): Dict<ByteString> {
   const dict = new Dict<ByteString>();
-  for (let i = 0; i < pairs.length; i += 2) dict.set(at(pairs, i), at(pairs, i + 1));
+  for (let i = 0; i < pairs.length; i += 2) dict.set(elementAt(pairs, i), elementAt(pairs, i + 1));
   return dict;
 }

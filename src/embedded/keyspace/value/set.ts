@@ -7,7 +7,7 @@
 import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
-import type { GradualWalk } from '../../../base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import { IntSet, type WideInt } from '../../../base/structs/int-set.ts';
 import { KeySet } from '../../../base/structs/key-set.ts';
 import type { SizeLimits } from './size-limits.ts';
@@ -23,29 +23,29 @@ export type SetLimits = Pick<
 export class SetValue implements ObjectValue {
   readonly type = 'set';
   /** Exactly one of these three fields holds the members: hash table, intset or listpack. */
-  #keys: KeySet | undefined = undefined;
-  #ints: IntSet | undefined = new IntSet();
-  #list: KeySet | undefined = undefined;
+  #hashTable: KeySet | undefined = undefined;
+  #intset: IntSet | undefined = new IntSet();
+  #listpackMembers: KeySet | undefined = undefined;
 
   /**
    * Creates an empty set that is about to receive `count` members, starting with `first`. In versions with listpack
    * sets, these hints determine the initial encoding (setTypeCreate in Redis).
    */
-  static sized(count: number, first: ByteString, limits: SetLimits): SetValue {
+  static forExpectedSize(count: number, first: ByteString, limits: SetLimits): SetValue {
     const created = new SetValue();
     const maxListed = limits['set-max-listpack-entries'];
     const isOfIntegers = count <= limits['set-max-intset-entries'] && parseInt64(first) !== undefined;
     if (maxListed === 0 || isOfIntegers) return created;
-    created.#ints = undefined;
-    if (count <= maxListed) created.#list = new KeySet();
-    else created.#keys = new KeySet();
+    created.#intset = undefined;
+    if (count <= maxListed) created.#listpackMembers = new KeySet();
+    else created.#hashTable = new KeySet();
     return created;
   }
 
   /** Creates a set from integers in ascending order: an intset, or a hash table if there are too many. */
   static fromIntegers(values: readonly WideInt[], limits: SetLimits): SetValue {
     const created = new SetValue();
-    created.#ints = IntSet.fromSorted(values);
+    created.#intset = IntSet.fromSorted(values);
     if (values.length > limits['set-max-intset-entries']) created.#convertToTable();
     return created;
   }
@@ -55,78 +55,80 @@ export class SetValue implements ObjectValue {
     const created = new SetValue();
     const table = new KeySet();
     for (const member of members) if (!table.add(member)) return undefined;
-    created.#ints = undefined;
-    if (encoding === 'listpack') created.#list = table;
-    else created.#keys = table;
+    created.#intset = undefined;
+    if (encoding === 'listpack') created.#listpackMembers = table;
+    else created.#hashTable = table;
     return created;
   }
 
   get size(): number {
-    return (this.#keys ?? this.#ints ?? this.#listpack()).size;
+    return (this.#hashTable ?? this.#intset ?? this.#getListpackMembers()).size;
   }
 
   /** Whether the set uses the intset encoding, in which members are integers in ascending order. */
   get isIntset(): boolean {
-    return this.#ints !== undefined;
+    return this.#intset !== undefined;
   }
 
   /** The integers of an intset, in ascending order. This is the internal array, so don't keep or modify it. */
   get integers(): readonly WideInt[] {
-    return this.#ints?.values ?? [];
+    return this.#intset?.values ?? [];
   }
 
   has(member: ByteString): boolean {
-    if (this.#keys !== undefined) return this.#keys.has(member);
-    if (this.#ints === undefined) return this.#listpack().has(member);
+    if (this.#hashTable !== undefined) return this.#hashTable.has(member);
+    if (this.#intset === undefined) return this.#getListpackMembers().has(member);
     const value = parseInt64(member);
-    return value !== undefined && this.#ints.has(value);
+    return value !== undefined && this.#intset.has(value);
   }
 
   findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
-    return this.#keys?.findAhead(requests.map((argv) => argv[2] ?? EMPTY));
+    return this.#hashTable?.prefetch(requests.map((argv) => argv[2] ?? EMPTY));
   }
 
   /** Adds a member. Returns false if it already existed. */
   add(member: ByteString, limits: SetLimits): boolean {
-    if (this.#keys !== undefined) return this.#keys.add(member);
-    if (this.#ints === undefined) return this.#addToList(member, limits);
+    if (this.#hashTable !== undefined) return this.#hashTable.add(member);
+    if (this.#intset === undefined) return this.#addToListpack(member, limits);
     const value = parseInt64(member);
     if (value === undefined) return this.#convertAndAdd(member, limits);
-    if (!this.#ints.add(value)) return false;
-    if (this.#ints.size > limits['set-max-intset-entries']) this.#convertToTable();
+    if (!this.#intset.add(value)) return false;
+    if (this.#intset.size > limits['set-max-intset-entries']) this.#convertToTable();
     return true;
   }
 
   /** Deletes a member. Returns false if it didn't exist. */
   delete(member: ByteString): boolean {
-    if (this.#keys !== undefined) return this.#keys.delete(member);
-    if (this.#ints === undefined) return this.#deleteFromList(member);
+    if (this.#hashTable !== undefined) return this.#hashTable.delete(member);
+    if (this.#intset === undefined) return this.#deleteFromListpack(member);
     const value = parseInt64(member);
-    return value !== undefined && this.#ints.delete(value);
+    return value !== undefined && this.#intset.delete(value);
   }
 
   /** Returns the member at an index from 0 to size - 1. */
   memberAt(index: number): ByteString {
-    if (this.#ints === undefined) return (this.#keys ?? this.#listpack()).keyAt(index);
-    return textOf(this.#ints.at(index) as WideInt);
+    if (this.#intset === undefined) return (this.#hashTable ?? this.#getListpackMembers()).keyAt(index);
+    return textOf(this.#intset.at(index) as WideInt);
   }
 
   /** Removes and returns the member at an index. */
   takeAt(index: number): ByteString {
     const member = this.memberAt(index);
-    if (this.#keys !== undefined) this.#keys.removeAt(index);
+    if (this.#hashTable !== undefined) this.#hashTable.removeAt(index);
     else this.delete(member);
     return member;
   }
 
   /** Returns all members in index order. This may be the internal array, so don't keep or modify it. */
   members(): readonly ByteString[] {
-    return this.#ints === undefined ? (this.#keys ?? this.#listpack()).keys : this.#ints.values.map(textOf);
+    return this.#intset === undefined
+      ? (this.#hashTable ?? this.#getListpackMembers()).keys
+      : this.#intset.values.map(textOf);
   }
 
   /** Visits about `count` members and returns the next cursor. An intset or listpack is visited in a single call. */
   scan(cursor: number, count: number, visit: (member: ByteString) => void): number {
-    if (this.#keys !== undefined) return this.#keys.scan(cursor, count, visit);
+    if (this.#hashTable !== undefined) return this.#hashTable.scan(cursor, count, visit);
     for (const member of this.members()) visit(member);
     return 0;
   }
@@ -135,41 +137,41 @@ export class SetValue implements ObjectValue {
    * Starts an incremental walk over the current members. Returns undefined for an intset or listpack, because such a
    * set is small enough to read at once.
    */
-  startWalk(visit: (member: ByteString) => void): GradualWalk | undefined {
-    return this.#keys?.startWalk(visit);
+  startWalk(visit: (member: ByteString) => void): IncrementalWalk | undefined {
+    return this.#hashTable?.startWalk(visit);
   }
 
   endWalk(): void {
-    this.#keys?.endWalk();
+    this.#hashTable?.endWalk();
   }
 
   encoding(): string {
-    if (this.#keys !== undefined) return 'hashtable';
-    return this.#ints === undefined ? 'listpack' : 'intset';
+    if (this.#hashTable !== undefined) return 'hashtable';
+    return this.#intset === undefined ? 'listpack' : 'intset';
   }
 
   heapBytes({ samples }: MeasureOptions): number {
     const { size } = this;
-    if (this.#ints !== undefined) return 150 + 8 * Math.max(17, 1.3 * size);
+    if (this.#intset !== undefined) return 150 + 8 * Math.max(17, 1.3 * size);
     const ofMember = size <= 8 ? 8 : 32;
     return 230 + ofMember * size + sampledStringBytes(size, (index) => this.memberAt(index), samples);
   }
 
   clone(): SetValue {
     const copy = new SetValue();
-    copy.#ints = this.#ints?.clone();
-    copy.#keys = this.#keys?.clone();
-    copy.#list = this.#list?.clone();
+    copy.#intset = this.#intset?.clone();
+    copy.#hashTable = this.#hashTable?.clone();
+    copy.#listpackMembers = this.#listpackMembers?.clone();
     return copy;
   }
 
   /** Returns the members of a listpack-encoded set. */
-  #listpack(): KeySet {
-    return this.#list as KeySet;
+  #getListpackMembers(): KeySet {
+    return this.#listpackMembers as KeySet;
   }
 
-  #addToList(member: ByteString, limits: SetLimits): boolean {
-    const list = this.#listpack();
+  #addToListpack(member: ByteString, limits: SetLimits): boolean {
+    const list = this.#getListpackMembers();
     if (list.has(member)) return false;
     return (fitsListpack(list.size, member, limits) ? list : this.#convertToTable()).add(member);
   }
@@ -179,38 +181,38 @@ export class SetValue implements ObjectValue {
     const { size } = this;
     const table = this.#convertToTable();
     if (fitsListpack(size, member, limits)) {
-      this.#list = table;
-      this.#keys = undefined;
+      this.#listpackMembers = table;
+      this.#hashTable = undefined;
     }
     return table.add(member);
   }
 
   /** Rebuilds the listpack without the member, to preserve the order of the others. */
-  #deleteFromList(member: ByteString): boolean {
-    const { keys } = this.#listpack();
-    if (!this.#listpack().has(member)) return false;
-    this.#list = new KeySet();
-    for (const key of keys) if (key !== member) this.#list.add(key);
+  #deleteFromListpack(member: ByteString): boolean {
+    const { keys } = this.#getListpackMembers();
+    if (!this.#getListpackMembers().has(member)) return false;
+    this.#listpackMembers = new KeySet();
+    for (const key of keys) if (key !== member) this.#listpackMembers.add(key);
     return true;
   }
 
   #convertToTable(): KeySet {
-    const table = this.#list ?? new KeySet();
-    for (const value of this.#ints?.values ?? []) table.add(textOf(value));
-    this.#ints = undefined;
-    this.#list = undefined;
-    this.#keys = table;
+    const table = this.#listpackMembers ?? new KeySet();
+    for (const value of this.#intset?.values ?? []) table.add(textOf(value));
+    this.#intset = undefined;
+    this.#listpackMembers = undefined;
+    this.#hashTable = table;
     return table;
   }
 }
 
 /** Looks up a set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readSet(keys: KeySource, key: ByteString): SetValue | undefined {
+export function lookUpSetForRead(keys: KeySource, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.read(key), SetValue);
 }
 
 /** Looks up a set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeSet(keys: KeySource, key: ByteString): SetValue | undefined {
+export function lookUpSetForWrite(keys: KeySource, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.write(key), SetValue);
 }
 

@@ -11,7 +11,7 @@ import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../..
 import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { MAX_EDITED_LENGTH, textAt, withByte } from '../../../base/memory/latin1.ts';
+import { MAX_EDITED_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ObjectValue } from './value.ts';
 import { stringHeapBytes } from './value-size.ts';
@@ -37,17 +37,17 @@ export class StringBuffer implements ObjectValue {
   #text: ByteString;
   #bytes: Buffer = NO_BYTES;
   #length: number;
-  #computed: boolean;
+  #isFloatResult: boolean;
 
   constructor(content: ByteString, options: StringBufferOptions = {}) {
     this.#text = content;
     this.#length = content.length;
-    this.#computed = options.computed ?? false;
+    this.#isFloatResult = options.computed ?? false;
   }
 
   /** Creates a value from the first `length` bytes of a buffer, taking ownership of the buffer. */
-  static over(bytes: Buffer, length = bytes.length): StringBuffer {
-    if (length <= MAX_JS_STRING_LENGTH) return new StringBuffer(textAt(bytes, 0, length));
+  static fromBuffer(bytes: Buffer, length = bytes.length): StringBuffer {
+    if (length <= MAX_JS_STRING_LENGTH) return new StringBuffer(readLatin1(bytes, 0, length));
     const taken = new StringBuffer(EMPTY);
     taken.#bytes = bytes;
     taken.#length = length;
@@ -60,7 +60,7 @@ export class StringBuffer implements ObjectValue {
 
   /** Returns the content as a Buffer. Read it immediately, because the next write may change it. */
   view(): Buffer {
-    return this.#isText() ? toBuffer(this.#text) : this.#used();
+    return this.#isText() ? toBuffer(this.#text) : this.#contentView();
   }
 
   /** Returns the content as a string. */
@@ -76,9 +76,9 @@ export class StringBuffer implements ObjectValue {
   }
 
   /** Returns the content as a Buffer whose bytes can be modified in place. Use it immediately; its length is fixed. */
-  open(): Buffer {
+  mutableView(): Buffer {
     this.#ensureBuffer(this.#length);
-    return this.#used();
+    return this.#contentView();
   }
 
   byteAt(position: number): number {
@@ -87,7 +87,7 @@ export class StringBuffer implements ObjectValue {
   }
 
   append(content: ByteString): void {
-    this.#computed = false;
+    this.#isFloatResult = false;
     if (this.#isText() && this.#length + content.length <= MAX_JS_STRING_LENGTH) {
       this.#text = bytes(this.#text + content);
       this.#length += content.length;
@@ -98,7 +98,7 @@ export class StringBuffer implements ObjectValue {
   write(offset: number, content: ByteString): void {
     const end = offset + content.length;
     if (this.#isText() && Math.max(end, this.#length) <= MAX_JS_STRING_LENGTH) {
-      this.#computed = false;
+      this.#isFloatResult = false;
       const before = this.#text.slice(0, offset).padEnd(offset, '\0');
       this.#text = bytes(before + content + this.#text.slice(end));
       this.#length = this.#text.length;
@@ -110,13 +110,13 @@ export class StringBuffer implements ObjectValue {
 
   /** Marks the value as modified in place, which changes its encoding to `raw`. */
   markWritten(): void {
-    this.#computed = false;
+    this.#isFloatResult = false;
   }
 
   /** Sets one byte, padding with zero bytes if the position is past the end. */
   setByte(position: number, value: number): void {
     if (this.#isText() && Math.max(position + 1, this.#length) <= MAX_EDITED_LENGTH) {
-      this.#computed = false;
+      this.#isFloatResult = false;
       this.#text = withByte(this.#text, position, value);
       this.#length = this.#text.length;
       return;
@@ -126,7 +126,7 @@ export class StringBuffer implements ObjectValue {
   }
 
   encoding(): string {
-    return this.#computed ? 'embstr' : 'raw';
+    return this.#isFloatResult ? 'embstr' : 'raw';
   }
 
   heapBytes(): number {
@@ -134,11 +134,11 @@ export class StringBuffer implements ObjectValue {
   }
 
   clone(): StringBuffer {
-    return new StringBuffer(this.text(), { computed: this.#computed });
+    return new StringBuffer(this.text(), { computed: this.#isFloatResult });
   }
 
   /** Returns the part of the buffer that holds content. */
-  #used(): Buffer {
+  #contentView(): Buffer {
     return this.#length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.#length);
   }
 
@@ -152,7 +152,7 @@ export class StringBuffer implements ObjectValue {
    */
   #ensureBuffer(length: number): void {
     if (length > MAX_STRING_BYTES) throw TOO_LONG;
-    this.#computed = false;
+    this.#isFloatResult = false;
     if (this.#isText()) {
       this.#bytes = allocate(Math.max(capacityFor(length), this.#length, 1));
       this.#bytes.latin1Write(this.#text, 0, this.#length);

@@ -11,17 +11,17 @@ import type { KeySource, Value } from './value.ts';
 export type StringValue = ByteString | number | StringBuffer;
 
 /** Longest string that OBJECT ENCODING calls `embstr`. */
-const EMBEDDED_LIMIT = 44;
+const MAX_EMBSTR_LENGTH = 44;
 /** Maximum length of a 64-bit integer in decimal. */
-const INT_DIGITS = 20;
+const MAX_INT64_DIGITS = 20;
 
 /** Looks up a string for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readString(keys: KeySource, key: ByteString): StringValue | undefined {
+export function lookUpStringForRead(keys: KeySource, key: ByteString): StringValue | undefined {
   return expectString(keys.db.read(key));
 }
 
 /** Looks up a string for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeString(keys: KeySource, key: ByteString): StringValue | undefined {
+export function lookUpStringForWrite(keys: KeySource, key: ByteString): StringValue | undefined {
   return expectString(keys.db.write(key));
 }
 
@@ -72,7 +72,7 @@ export function integerOf(value: StringValue): number | bigint | undefined {
  * Converts a value to a StringBuffer so that it can be modified in place; a missing value becomes an empty one. If this
  * returns a new object, the caller must store it at the key after modifying it.
  */
-export function bufferOf(value: StringValue | undefined): StringBuffer {
+export function toStringBuffer(value: StringValue | undefined): StringBuffer {
   return value instanceof StringBuffer
     ? value
     : new StringBuffer(value === undefined ? EMPTY : textOf(value));
@@ -82,6 +82,6 @@ export function bufferOf(value: StringValue | undefined): StringBuffer {
 export function stringEncoding(value: StringValue): string {
   if (typeof value === 'number') return 'int';
   if (typeof value !== 'string') return value.encoding();
-  if (value.length <= INT_DIGITS && parseInt64(value) !== undefined) return 'int';
-  return value.length <= EMBEDDED_LIMIT ? 'embstr' : 'raw';
+  if (value.length <= MAX_INT64_DIGITS && parseInt64(value) !== undefined) return 'int';
+  return value.length <= MAX_EMBSTR_LENGTH ? 'embstr' : 'raw';
 }

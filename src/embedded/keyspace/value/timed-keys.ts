@@ -1,4 +1,4 @@
-/** TimedKeys: a map from keys to times, with fast access to the key that has the earliest time. */
+/** KeyExpiryIndex: a map from keys to times, with fast access to the key that has the earliest time. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ExpiryHeap } from '../../../base/structs/expiry-heap.ts';
 import { KeyTable } from '../../../base/structs/key-table.ts';
@@ -9,7 +9,7 @@ import { KeyTable } from '../../../base/structs/key-table.ts';
  * times.set(bytes('a'), nowMs + 1000);
  * while (times.firstMs < nowMs) times.delete(times.firstKey as ByteString);
  */
-export class TimedKeys {
+export class KeyExpiryIndex {
   #table = new KeyTable();
   #times = new ExpiryHeap();
 
@@ -18,12 +18,12 @@ export class TimedKeys {
   }
 
   /** The earliest time, or Infinity if there are no keys. */
-  get firstMs(): number {
+  get earliestAtMs(): number {
     return this.#times.peekAtMs();
   }
 
   /** The key with the earliest time. */
-  get firstKey(): ByteString | undefined {
+  get earliestKey(): ByteString | undefined {
     return this.size === 0 ? undefined : this.#table.keyAt(this.#times.peekSlot());
   }
 
@@ -53,8 +53,8 @@ export class TimedKeys {
     return true;
   }
 
-  clone(): TimedKeys {
-    const copy = new TimedKeys();
+  clone(): KeyExpiryIndex {
+    const copy = new KeyExpiryIndex();
     copy.#table = this.#table.clone();
     copy.#times = this.#times.clone();
     return copy;

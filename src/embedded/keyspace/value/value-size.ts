@@ -32,11 +32,11 @@ export function sampledStringBytes(
 
 /** The size of a value, without its key. */
 export function valueBytes(value: Value, measuring: MeasureOptions): number {
-  return typeof value === 'object' ? value.heapBytes(measuring) : plainBytes(value);
+  return typeof value === 'object' ? value.heapBytes(measuring) : primitiveHeapBytes(value);
 }
 
 /** Returns the heap size of a value stored as a plain string or number. */
-export function plainBytes(value: ByteString | number): number {
+export function primitiveHeapBytes(value: ByteString | number): number {
   if (typeof value === 'string') return stringHeapBytes(value);
   return (value | 0) === value ? 0 : HEAP_NUMBER_BYTES;
 }

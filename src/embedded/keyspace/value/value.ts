@@ -68,7 +68,7 @@ export function elementCount(value: ObjectValue): number {
 }
 
 /** Roughly estimates the bytes freed by deleting a value, ignoring the string contents of a collection's elements. */
-export function sizeOf(value: Value): number {
+export function estimateFreedBytes(value: Value): number {
   if (typeof value === 'object') return BYTES_PER_ELEMENT * (1 + elementCount(value));
   return BYTES_PER_ELEMENT + (typeof value === 'string' ? value.length : 0);
 }

@@ -8,7 +8,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 export const UNCHANGED = 0;
 export const ADDED = 1;
 export const UPDATED = 2;
-export type Upserted = typeof UNCHANGED | typeof ADDED | typeof UPDATED;
+export type UpsertResult = typeof UNCHANGED | typeof ADDED | typeof UPDATED;
 
 /** A callback that receives each entry in turn. */
 export type EntryVisitor = (score: number, member: ByteString) => void;
@@ -45,16 +45,16 @@ export interface RankRange {
 export const NO_RANKS: RankRange = { start: 0, stop: 0 };
 
 /** The interface shared by both sorted set encodings. Don't modify the set while visiting its entries. */
-export interface Entries {
+export interface ZSetEntries {
   readonly size: number;
   scoreOf(member: ByteString): number | undefined;
   /** Adds a member, or updates its score. */
-  upsert(score: number, member: ByteString): Upserted;
+  upsert(score: number, member: ByteString): UpsertResult;
   delete(member: ByteString): boolean;
   /** Returns a member's rank, or -1 if it doesn't exist. */
   rankOf(member: ByteString): number;
   /** Counts the entries whose score is less than `score`, or also equal to it if `inclusive` is set. */
-  countLess(score: number, inclusive: boolean): number;
+  countBelowScore(score: number, inclusive: boolean): number;
   /** Returns the ranks of a lexicographical range, assuming that all scores are equal. Empty if `start >= stop`. */
   lexRanks(range: LexRange, walk: RangeTraversal): RankRange;
   range(start: number, stop: number, visit: EntryVisitor): void;

@@ -5,7 +5,6 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import {
   ADDED,
-  type Entries,
   type EntryVisitor,
   type LexRange,
   NO_RANKS,
@@ -15,16 +14,17 @@ import {
   satisfiesMin,
   UNCHANGED,
   UPDATED,
-  type Upserted,
+  type UpsertResult,
+  type ZSetEntries,
 } from './zset-entry.ts';
 
-export class ZSetList implements Entries {
+export class ZSetList implements ZSetEntries {
   #scores: number[] = [];
   #members: ByteString[] = [];
 
   /** Creates a list from sorted, unique entries. Don't use the arrays afterwards. */
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): ZSetList {
-    return ZSetList.restored(
+    return ZSetList.fromListpack(
       scores.map((score) => score + 0),
       members,
     );
@@ -34,7 +34,7 @@ export class ZSetList implements Entries {
    * Like `fromSorted`, for entries that come from a listpack. A score of -0, which old RDB files can contain, is
    * preserved.
    */
-  static restored(scores: readonly number[], members: readonly ByteString[]): ZSetList {
+  static fromListpack(scores: readonly number[], members: readonly ByteString[]): ZSetList {
     const list = new ZSetList();
     list.#scores = scores.slice();
     list.#members = members.slice();
@@ -60,7 +60,7 @@ export class ZSetList implements Entries {
     return at < 0 ? undefined : this.#scores[at];
   }
 
-  upsert(score: number, member: ByteString): Upserted {
+  upsert(score: number, member: ByteString): UpsertResult {
     const at = this.#members.indexOf(member);
     if (at < 0) {
       this.insert(score, member);
@@ -101,7 +101,7 @@ export class ZSetList implements Entries {
     return this.#members.indexOf(member);
   }
 
-  countLess(score: number, inclusive: boolean): number {
+  countBelowScore(score: number, inclusive: boolean): number {
     const scores = this.#scores;
     let low = 0;
     let high = scores.length;
@@ -164,7 +164,7 @@ export class ZSetList implements Entries {
   }
 
   clone(): ZSetList {
-    return ZSetList.restored(this.#scores, this.#members);
+    return ZSetList.fromListpack(this.#scores, this.#members);
   }
 
   #removeAt(at: number): void {

@@ -8,22 +8,22 @@ import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.
 import { RankedTree } from '../../../base/structs/ranked-tree.ts';
 import {
   ADDED,
-  type Entries,
   type EntryVisitor,
   type LexRange,
   type RangeTraversal,
   type RankRange,
   UNCHANGED,
   UPDATED,
-  type Upserted,
+  type UpsertResult,
+  type ZSetEntries,
 } from './zset-entry.ts';
 import { ZSetWalk } from './zset-walk.ts';
 
-export class ZSetTree implements Entries {
+export class ZSetTree implements ZSetEntries {
   #tree = new RankedTree();
   #scores = new Dict<number>();
   /** The snapshot walk in progress, if any. It must be notified before an entry is removed. */
-  #walk: ZSetWalk | undefined;
+  #snapshotWalk: ZSetWalk | undefined;
 
   /** Creates a tree from sorted, unique entries, taking ownership of the arrays. */
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): ZSetTree {
@@ -49,41 +49,42 @@ export class ZSetTree implements Entries {
    */
   findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots {
     const [[name, , ...args] = []] = requests;
-    if (args.length > 0) return this.#scores.findAhead(requests.map((argv) => argv.at(-1) ?? EMPTY));
+    if (args.length > 0) return this.#scores.prefetch(requests.map((argv) => argv.at(-1) ?? EMPTY));
     const members: ByteString[] = [];
     const visit: EntryVisitor = (_score, member) => void members.push(member);
     if (name?.toUpperCase() === 'ZPOPMAX')
       this.#tree.rangeReverse(this.size - requests.length, this.size, visit);
     else this.#tree.range(0, requests.length, visit);
-    return this.#scores.findRemoved(members);
+    return this.#scores.prefetchForRemoval(members);
   }
 
   scoreOf(member: ByteString): number | undefined {
     return this.#scores.get(member);
   }
 
-  upsert(score: number, member: ByteString): Upserted {
-    const slot = this.#scores.enter(member, score);
+  upsert(score: number, member: ByteString): UpsertResult {
+    const slot = this.#scores.findOrInsert(member, score);
     if (slot < 0) {
       this.#tree.insert(score, member);
-      if (this.#walk !== undefined) this.#walk.added(score, member);
+      if (this.#snapshotWalk !== undefined) this.#snapshotWalk.afterAdd(score, member);
       return ADDED;
     }
     const before = this.#scores.valueAt(slot);
     if (before === score) return UNCHANGED;
     const kept = this.#scores.keyAt(slot);
-    if (this.#walk !== undefined) this.#walk.beforeRemoval(before, kept);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.beforeRemoval(before, kept);
     this.#scores.setAt(slot, score);
     this.#tree.delete(before, kept);
     this.#tree.insert(score, kept);
-    if (this.#walk !== undefined) this.#walk.added(score, kept);
+    if (this.#snapshotWalk !== undefined) this.#snapshotWalk.afterAdd(score, kept);
     return UPDATED;
   }
 
   delete(member: ByteString): boolean {
     const slot = this.#scores.slotOf(member);
     if (slot < 0) return false;
-    if (this.#walk !== undefined) this.#walk.beforeRemoval(this.#scores.valueAt(slot), member);
+    if (this.#snapshotWalk !== undefined)
+      this.#snapshotWalk.beforeRemoval(this.#scores.valueAt(slot), member);
     this.#tree.delete(this.#scores.valueAt(slot), member);
     this.#scores.removeAt(slot);
     return true;
@@ -94,7 +95,7 @@ export class ZSetTree implements Entries {
     return score === undefined ? -1 : this.#tree.rankOf(score, member);
   }
 
-  countLess(score: number, inclusive: boolean): number {
+  countBelowScore(score: number, inclusive: boolean): number {
     return this.#tree.countLess(score, inclusive);
   }
 
@@ -124,8 +125,8 @@ export class ZSetTree implements Entries {
   }
 
   deleteRange(start: number, stop: number, visit?: EntryVisitor): number {
-    if (this.#walk !== undefined)
-      this.#tree.range(start, stop, (...entry) => this.#walk?.beforeRemoval(...entry));
+    if (this.#snapshotWalk !== undefined)
+      this.#tree.range(start, stop, (...entry) => this.#snapshotWalk?.beforeRemoval(...entry));
     return this.#tree.deleteRange(start, stop, (score, member) => {
       this.#scores.delete(member);
       if (visit !== undefined) visit(score, member);
@@ -150,11 +151,11 @@ export class ZSetTree implements Entries {
    * a time, so end it when you are done.
    */
   startWalk(visit: EntryVisitor): ZSetWalk {
-    return (this.#walk = new ZSetWalk(this.#tree, visit));
+    return (this.#snapshotWalk = new ZSetWalk(this.#tree, visit));
   }
 
   endWalk(): void {
-    this.#walk = undefined;
+    this.#snapshotWalk = undefined;
   }
 
   clone(): ZSetTree {

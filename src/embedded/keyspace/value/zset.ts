@@ -4,13 +4,12 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
-import type { GradualWalk } from '../../../base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import type { SizeLimits } from './size-limits.ts';
 import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
 import {
   ADDED,
-  type Entries,
   type EntryVisitor,
   type LexRange,
   NO_RANKS,
@@ -18,7 +17,8 @@ import {
   type RankRange,
   satisfiesMax,
   satisfiesMin,
-  type Upserted,
+  type UpsertResult,
+  type ZSetEntries,
 } from './zset-entry.ts';
 import { ZSetList } from './zset-list.ts';
 import { ZSetTree } from './zset-tree.ts';
@@ -32,7 +32,7 @@ export interface ScoreRange {
 }
 
 /** Whether a new sorted set with these members fits the listpack encoding. */
-export function fitsList(members: readonly ByteString[], config: SizeLimits): boolean {
+export function fitsListpack(members: readonly ByteString[], config: SizeLimits): boolean {
   return (
     members.length <= config['zset-max-listpack-entries'] &&
     members.every((member) => member.length <= config['zset-max-listpack-value'])
@@ -50,7 +50,7 @@ export class ZSetValue implements ObjectValue {
     members: readonly ByteString[],
     config: SizeLimits,
   ): ZSetValue {
-    const fits = fitsList(members, config);
+    const fits = fitsListpack(members, config);
     return ZSetValue.#fromRepresentation(
       fits ? ZSetList.fromSorted(scores, members) : ZSetTree.fromSorted(scores, members),
     );
@@ -68,7 +68,7 @@ export class ZSetValue implements ObjectValue {
     if (isListpack)
       return new Set(members).size < members.length
         ? undefined
-        : ZSetValue.#fromRepresentation(ZSetList.restored(scores, members));
+        : ZSetValue.#fromRepresentation(ZSetList.fromListpack(scores, members));
     const tree = ZSetTree.fromSorted(scores, members);
     return tree.distinctCount < members.length ? undefined : ZSetValue.#fromRepresentation(tree);
   }
@@ -85,8 +85,8 @@ export class ZSetValue implements ObjectValue {
   }
 
   /** The entries in their current encoding. Don't hold on to this across a call to `add`, which may convert them. */
-  get entries(): Entries {
-    return (this.#list ?? this.#tree) as Entries;
+  get entries(): ZSetEntries {
+    return (this.#list ?? this.#tree) as ZSetEntries;
   }
 
   findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
@@ -94,14 +94,14 @@ export class ZSetValue implements ObjectValue {
   }
 
   /** Adds a member, or updates its score. */
-  add(score: number, member: ByteString, config: SizeLimits): Upserted {
+  add(score: number, member: ByteString, config: SizeLimits): UpsertResult {
     const list = this.#list;
-    if (list === undefined) return this.#treeForm().upsert(score, member);
+    if (list === undefined) return this.#ensureTree().upsert(score, member);
     if (list.size < config['zset-max-listpack-entries'] && member.length <= config['zset-max-listpack-value'])
       return list.upsert(score, member);
     if (list.scoreOf(member) !== undefined) return list.upsert(score, member);
     this.convertToTree();
-    this.#treeForm().upsert(score, member);
+    this.#ensureTree().upsert(score, member);
     return ADDED;
   }
 
@@ -116,8 +116,8 @@ export class ZSetValue implements ObjectValue {
   /** Converts a range of scores to a range of ranks. */
   scoreRanks({ min, max, minExclusive, maxExclusive }: ScoreRange): RankRange {
     const { entries } = this;
-    const start = entries.countLess(min, minExclusive);
-    const stop = entries.countLess(max, !maxExclusive);
+    const start = entries.countBelowScore(min, minExclusive);
+    const stop = entries.countBelowScore(max, !maxExclusive);
     return start < stop ? { start, stop } : NO_RANKS;
   }
 
@@ -148,7 +148,7 @@ export class ZSetValue implements ObjectValue {
   /** Visits about `count` entries and returns the next cursor. A listpack is visited in a single call. */
   scan(cursor: number, count: number, visit: EntryVisitor): number {
     const list = this.#list;
-    if (list === undefined) return this.#treeForm().scan(cursor, count, visit);
+    if (list === undefined) return this.#ensureTree().scan(cursor, count, visit);
     list.range(0, list.size, visit);
     return 0;
   }
@@ -157,7 +157,7 @@ export class ZSetValue implements ObjectValue {
    * Starts an incremental walk over the entries as they are now, from highest to lowest. Returns undefined for a
    * listpack.
    */
-  startWalk(visit: EntryVisitor): GradualWalk | undefined {
+  startWalk(visit: EntryVisitor): IncrementalWalk | undefined {
     return this.#tree?.startWalk(visit);
   }
 
@@ -186,17 +186,17 @@ export class ZSetValue implements ObjectValue {
     return copy;
   }
 
-  #treeForm(): ZSetTree {
+  #ensureTree(): ZSetTree {
     return this.#tree as ZSetTree;
   }
 }
 
 /** Looks up a sorted set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readZSet(keys: KeySource, key: ByteString): ZSetValue | undefined {
+export function lookUpZSetForRead(keys: KeySource, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.read(key), ZSetValue);
 }
 
 /** Looks up a sorted set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeZSet(keys: KeySource, key: ByteString): ZSetValue | undefined {
+export function lookUpZSetForWrite(keys: KeySource, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.write(key), ZSetValue);
 }

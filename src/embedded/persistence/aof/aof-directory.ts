@@ -5,7 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import type { Disk } from '../disk/disk.ts';
-import { TEMPORARY } from '../disk/save-file.ts';
+import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import type { AofFiles } from './load-aof.ts';
 import { type AofPart, isUnfinished, type Manifest, parseManifest, partsOf } from './manifest.ts';
@@ -17,8 +17,8 @@ export interface AofNames {
 }
 
 const DEFAULT_NAMES: AofNames = { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' };
-const MANIFEST = '.manifest';
-const PART_SUFFIX = /\.\d+\.(base\.(rdb|aof)|incr\.aof)$/;
+const MANIFEST_EXTENSION = '.manifest';
+const PART_SUFFIX_PATTERN = /\.\d+\.(base\.(rdb|aof)|incr\.aof)$/;
 
 /** The directory of one AOF. It must not contain another AOF, because it is deleted when the AOF is turned off. */
 export class AofDirectory {
@@ -32,7 +32,7 @@ export class AofDirectory {
   }
 
   /** Finds the AOF in a directory, which may be a data directory or the AOF's own directory under any name. */
-  static in(directory: string): AofDirectory {
+  static findIn(directory: string): AofDirectory {
     const path = resolve(directory);
     const [name] = aofNamesIn(path);
     if (name !== undefined)
@@ -48,15 +48,15 @@ export class AofDirectory {
 
   /** The path of the AOF's directory. */
   get path(): string {
-    return join(this.dataDirectory, storedName(this.dataDirectory, this.#names.appenddirname));
+    return join(this.dataDirectory, resolveStoredName(this.dataDirectory, this.#names.appenddirname));
   }
 
   get manifestPath(): string {
-    return this.file(`${this.#name}${MANIFEST}`);
+    return this.file(`${this.#filePrefix}${MANIFEST_EXTENSION}`);
   }
 
   /** The path of a single-file AOF from before Redis 7.0. */
-  get singlePath(): string {
+  get legacyFilePath(): string {
     return join(this.dataDirectory, toText(bytes(this.#names.appendfilename)));
   }
 
@@ -67,7 +67,7 @@ export class AofDirectory {
 
   /** @throws AofFileError */
   async files(): Promise<AofFiles> {
-    return this.filesOf(await this.read());
+    return this.filesOf(await this.readManifest());
   }
 
   file(name: string): string {
@@ -75,25 +75,26 @@ export class AofDirectory {
   }
 
   /** Names the AOF's next file: a base in RDB or command format, or an incremental file. */
-  partAfter(manifest: Manifest | undefined, kind: 'base.rdb' | 'base.aof' | 'incr.aof'): AofPart {
+  nextPart(manifest: Manifest | undefined, kind: 'base.rdb' | 'base.aof' | 'incr.aof'): AofPart {
     const used = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
     const sequence = Math.max(0, ...used.map((part) => part.sequence)) + 1;
-    return { name: `${this.#name}.${sequence}.${kind}`, sequence };
+    return { name: `${this.#filePrefix}.${sequence}.${kind}`, sequence };
   }
 
   /** Returns the files to load. Without a manifest, that is the single file from before Redis 7.0. */
   filesOf(manifest: Manifest | undefined): AofFiles {
-    const repair = `tidelock check --fix ${shellQuote(manifest === undefined ? this.singlePath : this.path)}`;
+    const repairCommand = `tidelock check --fix ${shellQuote(manifest === undefined ? this.legacyFilePath : this.path)}`;
     const names = (['appenddirname', 'appendfilename'] as const)
       .filter((name) => this.#names[name] !== DEFAULT_NAMES[name])
       .map((name) => ` --${name} ${shellQuote(toText(bytes(this.#names[name])))}`);
     const start = `tidelock serve --dir ${shellQuote(this.dataDirectory)}${names.join('')}`;
-    if (manifest === undefined) return { paths: this.hasSingle ? [this.singlePath] : [], repair, start };
+    if (manifest === undefined)
+      return { paths: this.hasLegacyFile ? [this.legacyFilePath] : [], repairCommand, start };
     const parts = partsOf(manifest);
     return {
       paths: parts.map(({ name }) => this.file(name)),
       sealedBytes: parts.map(({ sealedBytes }) => sealedBytes),
-      repair,
+      repairCommand,
       start,
     };
   }
@@ -102,8 +103,8 @@ export class AofDirectory {
    * Reads the manifest. Returns undefined if there is no AOF. @throws AofFileError if it is unclear which files belong
    * to the AOF
    */
-  async read(): Promise<Manifest | undefined> {
-    const appendfilename = this.#name;
+  async readManifest(): Promise<Manifest | undefined> {
+    const appendfilename = this.#filePrefix;
     const other = aofNamesIn(this.path).find((name) => name !== appendfilename);
     if (other !== undefined)
       throw new AofFileError(
@@ -117,16 +118,16 @@ export class AofDirectory {
       if (orphan === undefined) return undefined;
       throw new AofFileError(
         this.path,
-        `it contains AOF files (${orphan}), but ${appendfilename}${MANIFEST}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
+        `it contains AOF files (${orphan}), but ${appendfilename}${MANIFEST_EXTENSION}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
       );
     }
     const text = await retryWhileBusyAsync(() => readFile(this.manifestPath, 'latin1'));
     if (isUnfinished(text)) return undefined;
     const manifest = parseManifest(text);
     if (typeof manifest === 'string') throw new AofFileError(this.manifestPath, manifest);
-    const stored = (part: AofPart): AofPart => ({ ...part, name: this.#storedPart(part.name) });
+    const stored = (part: AofPart): AofPart => ({ ...part, name: this.#resolvePartName(part.name) });
     const base = manifest.base === undefined ? undefined : stored(manifest.base);
-    const found = { ...manifest, base, increments: manifest.increments.map(stored) };
+    const found = { ...manifest, base, incrementalFiles: manifest.incrementalFiles.map(stored) };
     for (const { name } of partsOf(found))
       if (!existsSync(this.file(name)))
         throw new AofFileError(this.file(name), 'the manifest lists this file, but it is missing');
@@ -134,22 +135,22 @@ export class AofDirectory {
   }
 
   /** The common prefix of the AOF's file names. */
-  get #name(): string {
-    return storedName(this.path, this.#names.appendfilename, MANIFEST);
+  get #filePrefix(): string {
+    return resolveStoredName(this.path, this.#names.appendfilename, MANIFEST_EXTENSION);
   }
 
   /**
    * Returns the real name of a file in the manifest. Older versions could write a garbled name, so if no such file
    * exists, the name is rebuilt from its suffix.
    */
-  #storedPart(name: string): string {
+  #resolvePartName(name: string): string {
     const [end = ''] = /\.\d+\.\w+\.\w+$/.exec(name) ?? [];
-    return existsSync(this.file(name)) || end === '' ? name : `${this.#name}${end}`;
+    return existsSync(this.file(name)) || end === '' ? name : `${this.#filePrefix}${end}`;
   }
 
   /** Whether there is a single-file AOF from before Redis 7.0. */
-  get hasSingle(): boolean {
-    return existsSync(this.singlePath) && !isDirectory(this.singlePath);
+  get hasLegacyFile(): boolean {
+    return existsSync(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
   }
 
   /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
@@ -157,13 +158,14 @@ export class AofDirectory {
     if (!isDirectory(this.path)) return;
     const parts = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
     // Compare the files by their suffix only, because some file systems change the case or the Unicode form of names.
-    const listed = new Set(parts.map(({ name }) => PART_SUFFIX.exec(name)?.[0]));
+    const listed = new Set(parts.map(({ name }) => PART_SUFFIX_PATTERN.exec(name)?.[0]));
     const isLeftover = (name: string): boolean => {
-      const [suffix] = PART_SUFFIX.exec(name) ?? [];
-      if (suffix !== undefined) return name === this.#name + suffix && !listed.has(suffix);
-      return TEMPORARY.test(name) || name === `temp-${this.#name}${MANIFEST}`;
+      const [suffix] = PART_SUFFIX_PATTERN.exec(name) ?? [];
+      if (suffix !== undefined) return name === this.#filePrefix + suffix && !listed.has(suffix);
+      return TEMPORARY_FILE_PATTERN.test(name) || name === `temp-${this.#filePrefix}${MANIFEST_EXTENSION}`;
     };
-    for (const name of readdirSync(this.path).filter(isLeftover)) await disk.remove(this.file(name)).later();
+    for (const name of readdirSync(this.path).filter(isLeftover))
+      await disk.remove(this.file(name)).runAsync();
   }
 }
 
@@ -171,7 +173,7 @@ export class AofDirectory {
  * Decodes a file name as UTF-8. Older versions decoded it as Latin-1, so if only a file with the Latin-1 spelling
  * exists, that spelling is returned.
  */
-function storedName(directory: string, name: string, end = ''): string {
+function resolveStoredName(directory: string, name: string, end = ''): string {
   const text = toText(bytes(name));
   const isOld =
     text !== name && !existsSync(join(directory, text + end)) && existsSync(join(directory, name + end));
@@ -192,6 +194,6 @@ function isDirectory(path: string): boolean {
 function aofNamesIn(directory: string): readonly string[] {
   if (!isDirectory(directory)) return [];
   return readdirSync(directory)
-    .filter((name) => name.endsWith(MANIFEST) && !name.startsWith('temp-'))
-    .map((name) => name.slice(0, -MANIFEST.length));
+    .filter((name) => name.endsWith(MANIFEST_EXTENSION) && !name.startsWith('temp-'))
+    .map((name) => name.slice(0, -MANIFEST_EXTENSION.length));
 }

@@ -15,7 +15,7 @@ const RETRY_MS = 1000;
 /** A batch of this size is written immediately, without waiting for the end of the turn. */
 const LARGE_BATCH_BYTES = 4 * 2 ** 20;
 /** redis-server's wording for the errors that Node describes differently. */
-const REASONS: Readonly<Record<string, string>> = {
+const STRERROR_BY_CODE: Readonly<Record<string, string>> = {
   EIO: 'Input/output error',
   EDQUOT: 'Disk quota exceeded',
 };
@@ -30,8 +30,8 @@ export interface AofEvents {
    * Called when a write or an fsync fails. `isLost` means that the file's state on disk is unknown, so only a rewrite
    * can recover.
    */
-  failed(error: Error, isLost: boolean): void;
-  recovered(): void;
+  onFailure(error: Error, isLost: boolean): void;
+  onRecovery(): void;
 }
 
 export class AofWriter {
@@ -51,9 +51,9 @@ export class AofWriter {
   #syncing: Promise<void> | undefined;
   #syncTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
-  #isDeferred = false;
+  #isCommitScheduled = false;
   /** The error with which writes are rejected, while the AOF can't be written. */
-  refusal: ErrorReply | undefined;
+  writeError: ErrorReply | undefined;
 
   constructor(core: Core, events: AofEvents) {
     this.#core = core;
@@ -90,7 +90,7 @@ export class AofWriter {
    * Switches to appending to `file`, which already has `size` bytes. Anything still pending for the previous file is
    * discarded.
    */
-  begin(file: AppendableFile, size: number): void {
+  startFile(file: AppendableFile, size: number): void {
     const taken = this.#appendedBytes;
     this.#releaseFile();
     this.#file = file;
@@ -109,32 +109,32 @@ export class AofWriter {
    * call this.
    */
   recover(): void {
-    if (this.refusal === undefined) return;
-    this.refusal = undefined;
-    if (this.commit() === undefined) this.#events.recovered();
+    if (this.writeError === undefined) return;
+    this.writeError = undefined;
+    if (this.commit() === undefined) this.#events.onRecovery();
   }
 
   /** Syncs the current file, then switches to a new one. @throws Error if the disk fails */
-  continueIn(file: AppendableFile): void {
+  switchToFile(file: AppendableFile): void {
     this.flush();
     const hasBase = this.#hasBase;
-    this.begin(file, 0);
+    this.startFile(file, 0);
     this.#hasBase = hasBase;
   }
 
   /** Records that the AOF base file, which precedes the current file, is now on disk. */
-  baseWritten(): void {
+  markBaseWritten(): void {
     this.#hasBase = true;
     this.#core.replication.used?.aofSynced();
   }
 
   /** Writes and syncs everything. @throws Error if the disk fails */
   flush(): void {
-    const refusal = this.commit() ?? this.refusal;
+    const refusal = this.commit() ?? this.writeError;
     if (refusal !== undefined) throw new Error(refusal.text);
     if (this.#syncedBytes === this.#size) return;
     try {
-      this.#file?.sync().now();
+      this.#file?.sync().runSync();
     } catch (error) {
       this.#fail(error as Error, true);
       throw error;
@@ -149,11 +149,11 @@ export class AofWriter {
   close(): void {
     this.flush();
     const file = this.#file;
-    this.#batch.synced(this.#size);
+    this.#batch.annotateSyncedBytes(this.#size);
     if (file === undefined || this.#batch.isEmpty) return;
     try {
       this.#write(file);
-      file.sync().now();
+      file.sync().runSync();
     } catch {
       // Ignore the error: the annotation isn't data, so nothing is lost if a full disk has no room for it.
       if (this.#hasPartialBatch) this.#truncatePartialBatch();
@@ -166,11 +166,11 @@ export class AofWriter {
     this.#batch.clear();
     this.#retryTimer?.cancel();
     this.#core.logSync.beforeReplies = undefined;
-    this.refusal = undefined;
+    this.writeError = undefined;
   }
 
   /** Adds the effects of one command, script or transaction to the batch. */
-  readonly take = (group: EffectGroup): void => {
+  readonly appendEffects = (group: EffectGroup): void => {
     if (this.#file === undefined) return;
     const batch = this.#batch;
     const wasEmpty = batch.isEmpty;
@@ -180,29 +180,29 @@ export class AofWriter {
       syncedBytes: this.#syncedBytes,
     });
     if (batch.length > LARGE_BATCH_BYTES) this.#commitEarly();
-    else if (wasEmpty && !batch.isEmpty && this.refusal === undefined) this.#scheduleCommit();
+    else if (wasEmpty && !batch.isEmpty && this.writeError === undefined) this.#scheduleCommit();
   };
 
   /** Writes the pending batch. Returns the error reply if that fails. */
   readonly commit = (): ErrorReply | undefined => {
     this.#core.logSync.beforeReplies = undefined;
     const file = this.#file;
-    if (file === undefined || this.#batch.isEmpty || this.refusal !== undefined) return undefined;
+    if (file === undefined || this.#batch.isEmpty || this.writeError !== undefined) return undefined;
     try {
       this.#write(file);
     } catch (error) {
-      return this.#refuse(error as Error, false);
+      return this.#rejectBatch(error as Error, false);
     }
     const { appendfsync } = this.#core.config;
-    if (appendfsync === 'everysec' || (appendfsync === 'always' && this.#skipsFsync)) this.#syncSoon();
+    if (appendfsync === 'everysec' || (appendfsync === 'always' && this.#skipsFsync)) this.#scheduleFsync();
     const { logSync, world } = this.#core;
     logSync.lastMs = 0;
     if (appendfsync !== 'always' || this.#skipsFsync) return undefined;
     const startMs = world.monotonicMs();
     try {
-      file.sync().now();
+      file.sync().runSync();
     } catch (error) {
-      return this.#refuse(error as Error, true);
+      return this.#rejectBatch(error as Error, true);
     }
     logSync.lastMs = world.monotonicMs() - startMs;
     this.#syncedBytes = this.#size;
@@ -234,10 +234,10 @@ export class AofWriter {
    */
   #scheduleCommit(): void {
     this.#core.logSync.beforeReplies = this.commit;
-    if (this.#isDeferred) return;
-    this.#isDeferred = true;
+    if (this.#isCommitScheduled) return;
+    this.#isCommitScheduled = true;
     this.#core.world.defer(() => {
-      this.#isDeferred = false;
+      this.#isCommitScheduled = false;
       if (this.#batch.isEmpty) return;
       if (this.#core.logSync.turnsWithReplies > 0) this.#scheduleCommit();
       else this.commit();
@@ -258,7 +258,7 @@ export class AofWriter {
    * Handles a failure to write or sync a batch. Clients with buffered replies are disconnected, because those replies
    * would confirm writes that weren't persisted.
    */
-  #refuse(error: Error, isLost: boolean): ErrorReply {
+  #rejectBatch(error: Error, isLost: boolean): ErrorReply {
     const refusal = this.#fail(error, isLost);
     for (const session of [...this.#core.clients.sessions.values()]) session.peer.revoke?.();
     return refusal;
@@ -267,11 +267,11 @@ export class AofWriter {
   #fail(error: Error, isLost: boolean): ErrorReply {
     if (isLost) this.#hasBase = false;
     if (this.#hasPartialBatch) this.#truncatePartialBatch();
-    this.refusal = new ErrorReply(`MISCONF Errors writing to the AOF file: ${reasonOf(error)}`);
-    this.#events.failed(error, isLost);
+    this.writeError = new ErrorReply(`MISCONF Errors writing to the AOF file: ${formatStrerror(error)}`);
+    this.#events.onFailure(error, isLost);
     if (!isLost && !this.#events.isEvicted())
       this.#retryTimer = this.#core.world.setTimer(() => this.recover(), RETRY_MS);
-    return this.refusal;
+    return this.writeError;
   }
 
   /**
@@ -287,16 +287,16 @@ export class AofWriter {
     }
   }
 
-  #syncSoon(): void {
+  #scheduleFsync(): void {
     if (this.#syncTimer !== undefined || this.#syncing !== undefined) return;
     this.#syncTimer = this.#core.world.setTimer(() => {
       this.#syncTimer = undefined;
-      if (this.#skipsFsync) this.#syncSoon();
-      else this.#syncLater();
+      if (this.#skipsFsync) this.#scheduleFsync();
+      else this.#fsyncInBackground();
     }, SYNC_EVERY_MS);
   }
 
-  #syncLater(): void {
+  #fsyncInBackground(): void {
     const file = this.#file;
     const size = this.#size;
     if (file === undefined || size === this.#syncedBytes) return;
@@ -307,12 +307,12 @@ export class AofWriter {
       else {
         this.#syncedBytes = Math.max(size, this.#syncedBytes);
         this.#core.replication.used?.aofSynced();
-        if (this.#size > this.#syncedBytes) this.#syncSoon();
+        if (this.#size > this.#syncedBytes) this.#scheduleFsync();
       }
     };
     this.#syncing = file
       .sync()
-      .later()
+      .runAsync()
       .then(() => over(), over);
   }
 
@@ -329,8 +329,8 @@ export class AofWriter {
 }
 
 /** Formats an error as C's strerror would, such as `No space left on device`. */
-function reasonOf(error: Error): string {
+function formatStrerror(error: Error): string {
   const { code } = error as NodeJS.ErrnoException;
   const text = /^[A-Z0-9]+: (.*?)(, \w+.*)?$/.exec(error.message)?.[1] ?? error.message;
-  return REASONS[code ?? ''] ?? `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+  return STRERROR_BY_CODE[code ?? ''] ?? `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

@@ -11,22 +11,22 @@ import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import { type Disk, isDiskFull } from '../disk/disk.ts';
-import { type Procedure, runLater, runNow } from '../disk/operation.ts';
+import { type DiskProcedure, runProcedureAsync, runProcedureSync } from '../disk/operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { ReadOptions } from '../load/rdb-input.ts';
-import { setAside } from '../load/set-aside.ts';
+import { stashDataset } from '../load/set-aside.ts';
 import { DatasetWriter } from '../snapshot/dataset-writer.ts';
-import { RdbForm } from '../snapshot/rdb-form.ts';
+import { RdbEncoder } from '../snapshot/rdb-form.ts';
 import { AofDirectory } from './aof-directory.ts';
 import { AOF_OFF_INFO } from './aof-info.ts';
 import { AofWriter } from './aof-writer.ts';
 import { AutoRewritePolicy } from './auto-rewrite.ts';
-import { CommandForm } from './base/command-form.ts';
+import { CommandEncoder } from './base/command-form.ts';
 import { type AofReport, describeTruncation, loadAof } from './load-aof.ts';
 import { type AofPart, formatManifest, type Manifest, partsOf, UNFINISHED_MANIFEST } from './manifest.ts';
 import { datasetAsEffects } from './replacement.ts';
 
-const IN_PROGRESS = new ErrorReply('ERR Background append only file rewriting already in progress');
+const REWRITE_IN_PROGRESS = new ErrorReply('ERR Background append only file rewriting already in progress');
 const AOF_IS_OFF = new ErrorReply('ERR The AOF is off: turn it on with CONFIG SET appendonly yes');
 const RETRY_MS = 1000;
 
@@ -39,7 +39,7 @@ export interface AppendOnlyFileOptions {
   /** Whether a snapshot is being written. A snapshot and an AOF rewrite can't run at the same time. */
   readonly isSaving: () => boolean;
   /** Called when the AOF starts or stops rejecting writes because of a disk error. */
-  readonly onRefusal: () => void;
+  readonly onWriteErrorChange: () => void;
   /** Whether another process has taken over the directory, which makes retries pointless. */
   readonly isEvicted: () => boolean;
 }
@@ -47,7 +47,7 @@ export interface AppendOnlyFileOptions {
 /** An AOF rewrite in progress. */
 interface Rewrite {
   readonly startedAtMs: number;
-  over: Promise<boolean>;
+  done: Promise<boolean>;
   isAborted: boolean;
 }
 
@@ -57,51 +57,51 @@ export class AppendOnlyFile {
   readonly #directory: AofDirectory;
   readonly #writer: AofWriter;
   #manifest: Manifest | undefined;
-  #stopListening: (() => void) | undefined;
+  #unsubscribeFromEffects: (() => void) | undefined;
   #rewrite: Rewrite | undefined;
-  #isScheduled = false;
+  #isRewriteScheduled = false;
   /**
    * Set when it is unknown which writes reached the disk, as after a failed fsync. Only a rewrite can recover from
    * that.
    */
   #needsRewrite = false;
-  #losses = 0;
+  #lostWriteCount = 0;
   /** Whether the loaded AOF is a single file from before Redis 7.0. */
   #isLegacySingleFile = false;
   /** The total size of the files before the current incremental file. */
   #earlierFilesBytes = 0;
-  readonly #growth: AutoRewritePolicy;
-  #rewrites = 0;
-  #lastSeconds = -1;
+  readonly #autoRewritePolicy: AutoRewritePolicy;
+  #rewriteCount = 0;
+  #lastRewriteSeconds = -1;
 
   constructor(core: Core, options: AppendOnlyFileOptions) {
     this.#core = core;
     this.#options = options;
     this.#directory = new AofDirectory(options.directory, core.config);
-    this.#growth = new AutoRewritePolicy(core);
+    this.#autoRewritePolicy = new AutoRewritePolicy(core);
     this.#writer = new AofWriter(core, {
       isDiskBusy: () => this.isRewriting || options.isSaving(),
       isEvicted: options.isEvicted,
-      failed: (error, isLost) => this.#failed(error, isLost),
-      recovered: () => {
+      onFailure: (error, isLost) => this.#onWriteFailure(error, isLost),
+      onRecovery: () => {
         options.log('AOF write error looks solved. The AOF logs are written again.', 'warning');
-        options.onRefusal();
+        options.onWriteErrorChange();
       },
     });
   }
 
   get isOn(): boolean {
-    return this.#stopListening !== undefined;
+    return this.#unsubscribeFromEffects !== undefined;
   }
 
   /** Whether the AOF is on and contains all data, so that the next start can load it. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.isOn && this.#manifest !== undefined;
   }
 
   /** Resolves when the running rewrite has finished. Undefined if none is running. */
-  get endOfRewrite(): Promise<unknown> | undefined {
-    return this.#rewrite?.over;
+  get rewriteDone(): Promise<unknown> | undefined {
+    return this.#rewrite?.done;
   }
 
   get isRewriting(): boolean {
@@ -109,8 +109,8 @@ export class AppendOnlyFile {
   }
 
   /** The error with which writes are rejected, if the AOF can't be written. */
-  get refusal(): ErrorReply | undefined {
-    return this.#writer.refusal;
+  get writeError(): ErrorReply | undefined {
+    return this.#writer.writeError;
   }
 
   get manifestPath(): string {
@@ -122,9 +122,9 @@ export class AppendOnlyFile {
    * unchanged
    */
   async load(options: ReadOptions): Promise<AofReport | undefined> {
-    const manifest = await this.#directory.read();
-    if (manifest === undefined && !this.#directory.hasSingle) return undefined;
-    const report = await runLater(loadAof(this.#core, this.#directory.filesOf(manifest), options));
+    const manifest = await this.#directory.readManifest();
+    if (manifest === undefined && !this.#directory.hasLegacyFile) return undefined;
+    const report = await runProcedureAsync(loadAof(this.#core, this.#directory.filesOf(manifest), options));
     this.#manifest = manifest;
     this.#isLegacySingleFile = manifest === undefined;
     if (report.cut !== undefined) this.#options.log(describeTruncation(report.cut), 'warning');
@@ -138,15 +138,15 @@ export class AppendOnlyFile {
   reload(): AofReport {
     if (!this.isOn) throw AOF_IS_OFF;
     const manifest = this.#manifest;
-    if (manifest === undefined) throw IN_PROGRESS;
+    if (manifest === undefined) throw REWRITE_IN_PROGRESS;
     const core = this.#core;
     core.effects.flush();
     this.flush();
-    const bringBack = setAside(core);
+    const bringBack = stashDataset(core);
     core.keyspace.isLoading = true;
     try {
       const files = { ...this.#directory.filesOf(manifest), isComplete: true };
-      return core.executor.interrupt(() => runNow(loadAof(core, files)));
+      return core.executor.interrupt(() => runProcedureSync(loadAof(core, files)));
     } catch (error) {
       bringBack();
       throw error;
@@ -161,14 +161,14 @@ export class AppendOnlyFile {
    */
   async start(report: AofReport | undefined, { isTakeover = false } = {}): Promise<void> {
     await this.#directory.removeLeftovers(this.#manifest, this.#options.disk);
-    this.#listen();
+    this.#subscribeToEffects();
     if (this.#manifest !== undefined && report !== undefined) {
       if (report.cut !== undefined) await this.#truncate(report.cut.path, report.cut.intactBytes);
-      if (isTakeover) await this.#seal(this.#manifest, report);
-      return this.#continue(this.#manifest, report);
+      if (isTakeover) await this.#sealIncrementalFiles(this.#manifest, report);
+      return this.#resumeAppending(this.#manifest, report);
     }
     // Register the writing of the first base file as a rewrite, so that no other rewrite starts meanwhile.
-    this.#rewrite = { startedAtMs: this.#core.world.nowMs(), over: Promise.resolve(true), isAborted: false };
+    this.#rewrite = { startedAtMs: this.#core.world.nowMs(), done: Promise.resolve(true), isAborted: false };
     try {
       await this.#writeBase(this.#rewrite);
     } finally {
@@ -182,13 +182,13 @@ export class AppendOnlyFile {
    */
   turnOn(): void {
     if (this.isOn) return;
-    this.#listen();
-    this.#begin();
+    this.#subscribeToEffects();
+    this.#beginRewrite();
   }
 
   /** @throws ErrorReply if a rewrite is in progress */
-  checkFree(): void {
-    if (this.isRewriting) throw IN_PROGRESS;
+  assertNotRewriting(): void {
+    if (this.isRewriting) throw REWRITE_IN_PROGRESS;
   }
 
   /**
@@ -197,21 +197,21 @@ export class AppendOnlyFile {
    */
   turnOff(): void {
     this.abandon();
-    this.#options.onRefusal();
+    this.#options.onWriteErrorChange();
     const { disk, directory } = this.#options;
     const manifest = this.#manifest;
-    if (manifest !== undefined) runNow(this.#write(UNFINISHED_MANIFEST));
+    if (manifest !== undefined) runProcedureSync(this.#writeManifestText(UNFINISHED_MANIFEST));
     this.#manifest = undefined;
     try {
-      disk.removeDirectory(this.#directory.path).now();
+      disk.removeDirectory(this.#directory.path).runSync();
     } catch (error) {
       // Windows can't move a directory while a file in it is open, as ours is during a background fsync.
       if (!isBusy(error) || manifest === undefined) throw error;
-      for (const { name } of partsOf(manifest)) disk.remove(this.#directory.file(name)).now();
+      for (const { name } of partsOf(manifest)) disk.remove(this.#directory.file(name)).runSync();
     }
-    if (this.#isLegacySingleFile) disk.remove(this.#directory.singlePath).now();
+    if (this.#isLegacySingleFile) disk.remove(this.#directory.legacyFilePath).runSync();
     this.#isLegacySingleFile = false;
-    disk.syncDirectory(directory).now();
+    disk.syncDirectory(directory).runSync();
   }
 
   /**
@@ -221,33 +221,33 @@ export class AppendOnlyFile {
    */
   rewriteInBackground({ schedules }: { readonly schedules: boolean }): 'started' | 'scheduled' {
     if (!this.isOn) return 'started';
-    if (this.isRewriting) throw IN_PROGRESS;
+    if (this.isRewriting) throw REWRITE_IN_PROGRESS;
     if (schedules || this.#options.isSaving()) {
-      this.#isScheduled = true;
+      this.#isRewriteScheduled = true;
       return 'scheduled';
     }
-    this.#begin();
+    this.#beginRewrite();
     return 'started';
   }
 
   /** Starts a rewrite if one is due. */
   tick(): void {
     if (!this.isOn || this.isRewriting || this.#options.isSaving() || this.#options.isEvicted()) return;
-    const isWanted = this.#isScheduled || this.#manifest === undefined || this.#needsRewrite;
-    if (isWanted || this.#growth.isTooLarge(this.#size)) this.#begin();
+    const isWanted = this.#isRewriteScheduled || this.#manifest === undefined || this.#needsRewrite;
+    if (isWanted || this.#autoRewritePolicy.isTooLarge(this.#size)) this.#beginRewrite();
   }
 
   /**
    * Appends the whole dataset to the AOF. Call it when the data was replaced without running commands, as by `restore`
    * or a full sync.
    */
-  dataReplaced(): void {
+  onDataReplaced(): void {
     if (!this.isOn) return;
     try {
-      this.#writer.take(datasetAsEffects(this.#core));
+      this.#writer.appendEffects(datasetAsEffects(this.#core));
     } catch (error) {
       // A value is too large for one command. Force a rewrite, which writes values in chunks.
-      this.#failed(error as Error, true);
+      this.#onWriteFailure(error as Error, true);
     }
   }
 
@@ -260,13 +260,13 @@ export class AppendOnlyFile {
   async abortRewrite(): Promise<void> {
     if (this.#rewrite === undefined) return;
     this.#rewrite.isAborted = true;
-    await this.#rewrite.over;
+    await this.#rewrite.done;
   }
 
   /** Retries any pending writes. Returns false if they still fail. */
   retryPendingWrites(): boolean {
     if (!this.#needsRewrite) this.#writer.recover();
-    return (this.#writer.commit() ?? this.refusal) === undefined;
+    return (this.#writer.commit() ?? this.writeError) === undefined;
   }
 
   /** Syncs everything and closes the AOF. @throws Error if the disk fails, after which it can be called again */
@@ -274,9 +274,9 @@ export class AppendOnlyFile {
     await this.abortRewrite();
     await this.#writer.syncing;
     if (!this.isOn) return;
-    if (this.isWhole) {
-      if (this.#needsRewrite) this.#begin();
-      await this.endOfRewrite;
+    if (this.isComplete) {
+      if (this.#needsRewrite) this.#beginRewrite();
+      await this.rewriteDone;
       this.retryPendingWrites();
       this.#writer.close();
     }
@@ -289,25 +289,25 @@ export class AppendOnlyFile {
     this.#writer.abandon();
   }
 
-  facts(): PersistenceInfo {
+  infoFields(): PersistenceInfo {
     const rewrite = this.#rewrite;
     const facts = {
       ...AOF_OFF_INFO,
       aof_enabled: this.isOn ? 1 : 0,
       aof_rewrite_in_progress: rewrite === undefined ? 0 : 1,
-      aof_rewrite_scheduled: this.#isScheduled ? 1 : 0,
-      aof_last_rewrite_time_sec: this.#lastSeconds,
+      aof_rewrite_scheduled: this.#isRewriteScheduled ? 1 : 0,
+      aof_last_rewrite_time_sec: this.#lastRewriteSeconds,
       aof_current_rewrite_time_sec: rewrite === undefined ? -1 : this.#secondsSince(rewrite.startedAtMs),
-      aof_last_bgrewrite_status: this.#growth.failures === 0 ? 'ok' : 'err',
-      aof_rewrites: this.#rewrites,
-      aof_rewrites_consecutive_failures: this.#growth.failures,
-      aof_last_write_status: this.refusal === undefined ? 'ok' : 'err',
+      aof_last_bgrewrite_status: this.#autoRewritePolicy.consecutiveFailures === 0 ? 'ok' : 'err',
+      aof_rewrites: this.#rewriteCount,
+      aof_rewrites_consecutive_failures: this.#autoRewritePolicy.consecutiveFailures,
+      aof_last_write_status: this.writeError === undefined ? 'ok' : 'err',
     };
     if (!this.isOn) return facts;
     return {
       ...facts,
       aof_current_size: this.#size,
-      aof_base_size: this.#growth.sizeAfterRewrite,
+      aof_base_size: this.#autoRewritePolicy.sizeAfterRewrite,
       aof_pending_rewrite: 0,
       aof_buffer_length: this.#writer.pendingBytes,
       aof_pending_bio_fsync: this.#writer.syncing === undefined ? 0 : 1,
@@ -315,37 +315,37 @@ export class AppendOnlyFile {
     };
   }
 
-  #listen(): void {
-    this.#stopListening = this.#core.effects.listen(this.#writer.take);
+  #subscribeToEffects(): void {
+    this.#unsubscribeFromEffects = this.#core.effects.listen(this.#writer.appendEffects);
   }
 
   #stop(): void {
-    this.#stopListening?.();
-    this.#stopListening = undefined;
+    this.#unsubscribeFromEffects?.();
+    this.#unsubscribeFromEffects = undefined;
   }
 
-  #failed(error: Error, isLost: boolean): void {
+  #onWriteFailure(error: Error, isLost: boolean): void {
     this.#needsRewrite ||= isLost;
-    if (isLost) this.#losses++;
+    if (isLost) this.#lostWriteCount++;
     this.#options.log(`Error writing to the AOF file: ${error.message}`, 'warning');
-    this.#options.onRefusal();
+    this.#options.onWriteErrorChange();
     if (isLost) this.#core.world.setTimer(() => this.tick(), 0);
   }
 
   /** Truncates or creates a file, and syncs it. */
   async #truncate(path: string, size: number): Promise<void> {
-    const file = await this.#options.disk.grow(path, size).later();
+    const file = await this.#options.disk.openForAppend(path, size).runAsync();
     try {
-      await file.sync().later();
+      await file.sync().runAsync();
     } finally {
       file.close();
     }
   }
 
   /** Records how much of each incremental file was loaded, and adds a new one that a former owner can't have open. */
-  async #seal(manifest: Manifest, { loadedBytes }: AofReport): Promise<void> {
-    const next = this.#directory.partAfter(manifest, 'incr.aof');
-    const sealed = manifest.increments.map((part) => ({
+  async #sealIncrementalFiles(manifest: Manifest, { loadedBytes }: AofReport): Promise<void> {
+    const next = this.#directory.nextPart(manifest, 'incr.aof');
+    const sealed = manifest.incrementalFiles.map((part) => ({
       ...part,
       sealedBytes: loadedBytes.get(this.#directory.file(part.name)),
     }));
@@ -354,10 +354,10 @@ export class AppendOnlyFile {
       for (const { name, sealedBytes } of sealed)
         if (sealedBytes) await this.#truncate(this.#directory.file(name), sealedBytes);
       await this.#truncate(this.#directory.file(next.name), 0);
-      await this.#options.disk.syncDirectory(this.#directory.path).later();
-      await this.#store({
+      await this.#options.disk.syncDirectory(this.#directory.path).runAsync();
+      await this.#saveManifest({
         base: manifest.base,
-        increments: [...sealed.filter((part) => part.sealedBytes !== 0), next],
+        incrementalFiles: [...sealed.filter((part) => part.sealedBytes !== 0), next],
         history: [...manifest.history, ...sealed.filter((part) => part.sealedBytes === 0)],
       });
     } catch (error) {
@@ -370,53 +370,54 @@ export class AppendOnlyFile {
     }
   }
 
-  async #continue(manifest: Manifest, { loadedBytes }: AofReport): Promise<void> {
+  async #resumeAppending(manifest: Manifest, { loadedBytes }: AofReport): Promise<void> {
     const { disk } = this.#options;
     const sizeOf = (part: AofPart): number => loadedBytes.get(this.#directory.file(part.name)) ?? 0;
-    const last = manifest.increments.at(-1);
+    const last = manifest.incrementalFiles.at(-1);
     const isAppendable = last !== undefined && last.sealedBytes === undefined;
-    const part = isAppendable ? last : this.#directory.partAfter(manifest, 'incr.aof');
+    const part = isAppendable ? last : this.#directory.nextPart(manifest, 'incr.aof');
     const size = sizeOf(part);
-    const file = await disk.grow(this.#directory.file(part.name), size).later();
-    await file.sync().later();
-    await disk.syncDirectory(this.#directory.path).later();
-    if (!isAppendable) await this.#store({ ...manifest, increments: [...manifest.increments, part] });
-    this.#writer.begin(file, size);
-    this.#writer.baseWritten();
+    const file = await disk.openForAppend(this.#directory.file(part.name), size).runAsync();
+    await file.sync().runAsync();
+    await disk.syncDirectory(this.#directory.path).runAsync();
+    if (!isAppendable)
+      await this.#saveManifest({ ...manifest, incrementalFiles: [...manifest.incrementalFiles, part] });
+    this.#writer.startFile(file, size);
+    this.#writer.markBaseWritten();
     this.#earlierFilesBytes = partsOf(manifest).reduce((sum, each) => sum + sizeOf(each), 0) - size;
-    this.#growth.sizeAfterRewrite = manifest.base === undefined ? 0 : sizeOf(manifest.base);
+    this.#autoRewritePolicy.sizeAfterRewrite = manifest.base === undefined ? 0 : sizeOf(manifest.base);
     await this.#deleteObsoleteFiles(this.#manifest ?? manifest);
   }
 
-  #begin(): void {
-    this.#isScheduled = false;
+  #beginRewrite(): void {
+    this.#isRewriteScheduled = false;
     const rewrite: Rewrite = {
       startedAtMs: this.#core.world.nowMs(),
-      over: Promise.resolve(false),
+      done: Promise.resolve(false),
       isAborted: false,
     };
     this.#rewrite = rewrite;
-    rewrite.over = this.#writeBase(rewrite).then(
-      () => this.#finish(rewrite, undefined),
-      (error: Error) => this.#finish(rewrite, error),
+    rewrite.done = this.#writeBase(rewrite).then(
+      () => this.#finishRewrite(rewrite, undefined),
+      (error: Error) => this.#finishRewrite(rewrite, error),
     );
   }
 
-  #finish(rewrite: Rewrite, error: Error | undefined): boolean {
+  #finishRewrite(rewrite: Rewrite, error: Error | undefined): boolean {
     const { log } = this.#options;
     this.#rewrite = undefined;
-    this.#lastSeconds = this.#secondsSince(rewrite.startedAtMs);
+    this.#lastRewriteSeconds = this.#secondsSince(rewrite.startedAtMs);
     this.#core.cron.wake();
     if (rewrite.isAborted) return false;
     const isUrgent = this.#manifest === undefined || this.#needsRewrite;
     if (isUrgent) this.#core.world.setTimer(() => this.tick(), RETRY_MS);
     if (error === undefined) {
-      this.#rewrites++;
-      this.#growth.failures = 0;
+      this.#rewriteCount++;
+      this.#autoRewritePolicy.consecutiveFailures = 0;
       log('Background AOF rewrite finished successfully');
       return true;
     }
-    this.#growth.failed();
+    this.#autoRewritePolicy.recordFailure();
     log(`Background AOF rewrite terminated with error: ${error.message}`, 'warning');
     return false;
   }
@@ -429,33 +430,34 @@ export class AppendOnlyFile {
     const { disk, directory } = this.#options;
     const core = this.#core;
     const old = this.#manifest;
-    if (this.refusal !== undefined && !this.#needsRewrite) throw new Error('the AOF cannot be written');
-    const increment = this.#directory.partAfter(old, 'incr.aof');
+    if (this.writeError !== undefined && !this.#needsRewrite) throw new Error('the AOF cannot be written');
+    const increment = this.#directory.nextPart(old, 'incr.aof');
     const hasPreamble = core.config['aof-use-rdb-preamble'];
-    const base = this.#directory.partAfter(old, hasPreamble ? 'base.rdb' : 'base.aof');
+    const base = this.#directory.nextPart(old, hasPreamble ? 'base.rdb' : 'base.aof');
     if (old === undefined) {
-      await disk.createDirectory(this.#directory.path).later();
-      await disk.syncDirectory(directory).later();
-      await runLater(this.#write(UNFINISHED_MANIFEST));
+      await disk.createDirectory(this.#directory.path).runAsync();
+      await disk.syncDirectory(directory).runAsync();
+      await runProcedureAsync(this.#writeManifestText(UNFINISHED_MANIFEST));
     }
-    const file = await disk.grow(this.#directory.file(increment.name), 0).later();
-    await disk.syncDirectory(this.#directory.path).later();
+    const file = await disk.openForAppend(this.#directory.file(increment.name), 0).runAsync();
+    await disk.syncDirectory(this.#directory.path).runAsync();
     const continues = old !== undefined && !this.#needsRewrite;
-    const losses = this.#losses;
-    if (continues) await this.#store({ ...old, increments: [...old.increments, increment] });
+    const losses = this.#lostWriteCount;
+    if (continues)
+      await this.#saveManifest({ ...old, incrementalFiles: [...old.incrementalFiles, increment] });
     while (core.executor.slices.isActive)
       await new Promise<void>((resolve) => core.executor.slices.whenFree(resolve));
     if (continues) {
       const { size } = this.#writer;
-      this.#writer.continueIn(file);
+      this.#writer.switchToFile(file);
       this.#earlierFilesBytes += size;
     } else {
-      this.#writer.begin(file, 0);
+      this.#writer.startFile(file, 0);
       // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because
       // the new base includes them.
       file.truncate(0);
     }
-    const form = hasPreamble ? new RdbForm(core, { isAofBase: true }) : new CommandForm(core);
+    const form = hasPreamble ? new RdbEncoder(core, { isAofBase: true }) : new CommandEncoder(core);
     const chunks = new DatasetWriter(core, { form });
     const next = (): Buffer | undefined => {
       if (rewrite.isAborted) throw new Error('the rewrite was aborted');
@@ -463,21 +465,23 @@ export class AppendOnlyFile {
     };
     let bytes: number;
     try {
-      bytes = await runLater(saveFile({ next }, this.#target(this.#directory.file(base.name))));
+      bytes = await runProcedureAsync(
+        saveFile({ next }, this.#saveTargetFor(this.#directory.file(base.name))),
+      );
     } finally {
       chunks.end();
     }
     const history = old === undefined ? [] : [...old.history, ...partsOf(old)];
-    await this.#store({ base, increments: [increment], history });
-    this.#writer.baseWritten();
+    await this.#saveManifest({ base, incrementalFiles: [increment], history });
+    this.#writer.markBaseWritten();
     this.#earlierFilesBytes = bytes;
-    this.#growth.sizeAfterRewrite = this.#size;
-    if (losses === this.#losses) {
+    this.#autoRewritePolicy.sizeAfterRewrite = this.#size;
+    if (losses === this.#lostWriteCount) {
       this.#needsRewrite = false;
       this.#writer.recover();
     }
     if (this.#manifest !== undefined) await this.#deleteObsoleteFiles(this.#manifest);
-    if (this.#isLegacySingleFile) await disk.remove(this.#directory.singlePath).later();
+    if (this.#isLegacySingleFile) await disk.remove(this.#directory.legacyFilePath).runAsync();
     this.#isLegacySingleFile = false;
     await this.#directory.removeLeftovers(this.#manifest, this.#options.disk).catch(() => {}); // A failed cleanup is retried at the next startup.
   }
@@ -487,26 +491,26 @@ export class AppendOnlyFile {
     if (manifest.history.length === 0 || this.#core.config['aof-disable-auto-gc']) return;
     const { disk, log } = this.#options;
     try {
-      for (const { name } of manifest.history) await disk.remove(this.#directory.file(name)).later();
-      await this.#store({ ...manifest, history: [] });
+      for (const { name } of manifest.history) await disk.remove(this.#directory.file(name)).runAsync();
+      await this.#saveManifest({ ...manifest, history: [] });
     } catch (error) {
       log(`Obsolete AOF files could not be removed: ${(error as Error).message}`, 'warning');
     }
   }
 
-  async #store(manifest: Manifest): Promise<void> {
-    await runLater(this.#write(formatManifest(manifest)));
+  async #saveManifest(manifest: Manifest): Promise<void> {
+    await runProcedureAsync(this.#writeManifestText(formatManifest(manifest)));
     this.#manifest = manifest;
   }
 
   /** Replaces the manifest atomically. */
-  #write(text: string): Procedure<number> {
+  #writeManifestText(text: string): DiskProcedure<number> {
     const chunks = [Buffer.from(text, 'latin1')];
-    return saveFile({ next: () => chunks.shift() }, this.#target(this.#directory.manifestPath));
+    return saveFile({ next: () => chunks.shift() }, this.#saveTargetFor(this.#directory.manifestPath));
   }
 
-  #target(path: string) {
-    return { disk: this.#options.disk, path, name: this.#core.world.randomName(4) };
+  #saveTargetFor(path: string) {
+    return { disk: this.#options.disk, path, tempFileId: this.#core.world.randomName(4) };
   }
 
   /** The total size of all AOF files. */

@@ -13,7 +13,7 @@ export class AutoRewritePolicy {
   /** The AOF's total size after the last rewrite. After a restart, it is the size of the AOF's base file. */
   sizeAfterRewrite = 0;
   /** The number of failures since the last successful rewrite. */
-  failures = 0;
+  consecutiveFailures = 0;
   #retryAtMs = 0;
 
   constructor(core: Core) {
@@ -28,9 +28,9 @@ export class AutoRewritePolicy {
     return (100 * size) / before - 100 >= percentage && world.nowMs() >= this.#retryAtMs;
   }
 
-  failed(): void {
-    this.failures++;
-    const doublings = this.failures - FAILURES_BEFORE_BACKOFF;
+  recordFailure(): void {
+    this.consecutiveFailures++;
+    const doublings = this.consecutiveFailures - FAILURES_BEFORE_BACKOFF;
     const minutes = doublings < 0 ? 0 : Math.min(2 ** doublings, MAX_BACKOFF_MINUTES);
     this.#retryAtMs = this.#core.world.nowMs() + minutes * 60_000;
   }

@@ -2,7 +2,7 @@
 import { copyFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Disk } from '../disk/disk.ts';
-import { runLater } from '../disk/operation.ts';
+import { runProcedureAsync } from '../disk/operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { AofDirectory } from './aof-directory.ts';
 import { type AofFileStatus, readAofFile } from './file/aof-file.ts';
@@ -13,18 +13,20 @@ import { formatManifest } from './manifest.ts';
 export interface CheckedFile extends AofFileStatus {
   readonly path: string;
   /** The number of intact commands. Those in a transaction are counted individually. */
-  readonly commands: number;
+  readonly commandCount: number;
 }
 
 /** @throws RdbFileError if the file's RDB preamble can't be read */
 async function checkAofFile(path: string, sealedBytes: number | undefined): Promise<CheckedFile> {
-  let commands = 0;
+  let commandCount = 0;
   const nothing = { key: () => {} };
-  const start = beginsWithRdb(path) ? await runLater(readPreamble(path, nothing, { skipModules: true })) : 0;
-  const end = await runLater(
-    readAofFile(path, (group) => void (commands += group.length), { start, end: sealedBytes }),
+  const start = beginsWithRdb(path)
+    ? await runProcedureAsync(readPreamble(path, nothing, { skipModules: true }))
+    : 0;
+  const end = await runProcedureAsync(
+    readAofFile(path, (group) => void (commandCount += group.length), { start, end: sealedBytes }),
   );
-  return { path, commands, ...end };
+  return { path, commandCount, ...end };
 }
 
 /** Checks the files in order, and stops after the first damaged one, because later files can't be used without it. */
@@ -46,9 +48,9 @@ function backupPathOf(path: string): string {
 /** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
 export async function repairFile({ path, intactBytes }: CheckedFile, disk: Disk): Promise<string> {
   await copyFile(path, backupPathOf(path));
-  const file = await disk.grow(resolve(path), intactBytes).later();
+  const file = await disk.openForAppend(resolve(path), intactBytes).runAsync();
   try {
-    await file.sync().later();
+    await file.sync().runAsync();
   } finally {
     file.close();
   }
@@ -65,21 +67,23 @@ export async function repairAof(
   broken: CheckedFile,
   { disk, name }: { readonly disk: Disk; readonly name: string },
 ): Promise<readonly string[]> {
-  const manifest = await directory.read();
+  const manifest = await directory.readManifest();
   const kept = [await repairFile(broken, disk)];
   if (manifest === undefined) return kept;
-  const last = manifest.increments.findIndex((part) => directory.file(part.name) === broken.path);
-  const later = manifest.increments.slice(last + 1);
+  const last = manifest.incrementalFiles.findIndex((part) => directory.file(part.name) === broken.path);
+  const later = manifest.incrementalFiles.slice(last + 1);
   // The repaired file is written to again, so its seal would cut off later writes.
-  const lasting = manifest.increments
+  const lasting = manifest.incrementalFiles
     .slice(0, last + 1)
     .map((part, index) => (index === last ? { ...part, sealedBytes: undefined } : part));
-  const chunks = [Buffer.from(formatManifest({ ...manifest, increments: lasting }), 'latin1')];
-  await runLater(saveFile({ next: () => chunks.shift() }, { disk, path: directory.manifestPath, name }));
+  const chunks = [Buffer.from(formatManifest({ ...manifest, incrementalFiles: lasting }), 'latin1')];
+  await runProcedureAsync(
+    saveFile({ next: () => chunks.shift() }, { disk, path: directory.manifestPath, tempFileId: name }),
+  );
   for (const part of later) {
     const path = directory.file(part.name);
     if ((await stat(path)).size > 0) kept.push(backupPathOf(path));
-    await disk.rename(path, backupPathOf(path)).later();
+    await disk.rename(path, backupPathOf(path)).runAsync();
   }
   return kept;
 }

@@ -8,13 +8,13 @@ import type { Core } from '../../core/core.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { MAGIC_LENGTH } from '../../rdb/rdb-format.ts';
 import { InputFile } from '../disk/input-file.ts';
-import { type Procedure, perform } from '../disk/operation.ts';
+import { type DiskProcedure, perform } from '../disk/operation.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
 import { DroppedTally } from '../load/dropped-data.ts';
 import { type ReadOptions, toRdbFileError } from '../load/rdb-input.ts';
 import { readAofFile } from './file/aof-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
-import { Replay } from './replay.ts';
+import { AofReplayer } from './replay.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -24,7 +24,7 @@ export interface AofFiles {
   /** For each file, the length at which it was sealed, if it was. The rest of such a file is ignored. */
   readonly sealedBytes?: readonly (number | undefined)[];
   /** The shell command that repairs the files, for error messages. */
-  readonly repair: string;
+  readonly repairCommand: string;
   /** The shell command that starts a server on the files, for error messages. */
   readonly start?: string;
   /** Whether the files are known to be complete, so that a truncated write counts as corruption. Default false. */
@@ -40,14 +40,14 @@ export interface AofReport extends LoadReport {
 }
 
 /** @throws AofFileError or RdbFileError, leaving the files unchanged */
-export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {}): Procedure<AofReport> {
+export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {}): DiskProcedure<AofReport> {
   const sizes = files.paths.map((path, index) =>
     Math.min(statSync(path).size, files.sealedBytes?.[index] ?? Infinity),
   );
   const loadedBytes = new Map<string, number>();
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
   const dropped = new DroppedTally();
-  const replay = new Replay(core, dropped, files.start);
+  const replay = new AofReplayer(core, dropped, files.start);
   let report: LoadReport = { keysLoaded: 0, keysExpired: 0, modules: [], persistedFields: 0 };
   let before = 0;
   let cut: AofReport['cut'];
@@ -60,19 +60,25 @@ export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {})
       report = loader.finish();
     }
     const isBase = index === 0 && files.paths.length > 1;
-    const end = yield* readAofFile(path, replay.of(path), { start, end: sizes[index], isBase, onRead });
+    const end = yield* readAofFile(path, replay.visitorFor(path), {
+      start,
+      end: sizes[index],
+      isBase,
+      onRead,
+    });
     loadedBytes.set(path, end.intactBytes);
     if (end.state !== 'whole') {
       const isLast = !isBase && sizes.slice(index + 1).every((size) => size === 0);
       if (end.state === 'damaged' || !isLast || files.isComplete)
         throw corruptionError(path, end.intactBytes, { isLast, ...files });
-      if (!core.config['aof-load-truncated']) throw truncationError(path, end.intactBytes, files.repair);
+      if (!core.config['aof-load-truncated'])
+        throw truncationError(path, end.intactBytes, files.repairCommand);
       cut = { path, intactBytes: end.intactBytes, size: end.size };
     }
     before += sizes[index] as number;
   }
   const keysLoaded = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
-  return { ...report, keysLoaded, ...dropped.field, loadedBytes, cut };
+  return { ...report, keysLoaded, ...dropped.reportField, loadedBytes, cut };
 }
 
 export function describeTruncation({ path, intactBytes, size }: NonNullable<AofReport['cut']>): string {
@@ -82,14 +88,14 @@ export function describeTruncation({ path, intactBytes, size }: NonNullable<AofR
 function corruptionError(
   path: string,
   offset: number,
-  { isLast, repair }: { readonly isLast: boolean; readonly repair: string },
+  { isLast, repairCommand }: { readonly isLast: boolean; readonly repairCommand: string },
 ): AofFileError {
   const problem = isLast
     ? `it is damaged at byte ${offset}, and more was written after that`
     : `it is damaged or incomplete at byte ${offset}, and it is not the last file of the AOF`;
   return new AofFileError(
     path,
-    `${problem}. Nothing was changed. Back up the directory, then run \`${repair}\` to keep the data before the damage`,
+    `${problem}. Nothing was changed. Back up the directory, then run \`${repairCommand}\` to keep the data before the damage`,
     offset,
   );
 }
@@ -103,20 +109,20 @@ function truncationError(path: string, offset: number, repair: string): AofFileE
 }
 
 export function beginsWithRdb(path: string): boolean {
-  return RDB_START.test(readFileStart(path));
+  return RDB_START_PATTERN.test(readFileStart(path));
 }
 
-const RDB_START = /^(REDIS|VALKEY)/;
+const RDB_START_PATTERN = /^(REDIS|VALKEY)/;
 /**
  * Matches the start of a command (`*3`) or an annotation (`#TS:`). The first character alone would match other text
  * files too.
  */
-const AOF_START = /^(\*\d|#[A-Z]{2})/;
+const AOF_START_PATTERN = /^(\*\d|#[A-Z]{2})/;
 
 /** Whether a file is an AOF. A file that starts like an RDB only counts if its name ends in `.aof`. */
 export function isAofFile(path: string): boolean {
   const beginning = readFileStart(path);
-  return AOF_START.test(beginning) || (RDB_START.test(beginning) && /\.aof$/.test(path));
+  return AOF_START_PATTERN.test(beginning) || (RDB_START_PATTERN.test(beginning) && /\.aof$/.test(path));
 }
 
 function readFileStart(path: string): string {
@@ -134,11 +140,11 @@ export function* readPreamble(
   path: string,
   visitor: ConstructorParameters<typeof RdbParser>[0],
   options: ReadOptions = {},
-): Procedure<number> {
+): DiskProcedure<number> {
   try {
     const file = new InputFile(path);
     try {
-      return yield* feed(file, new RdbParser(visitor, { ...options, size: file.size }), options);
+      return yield* feedParser(file, new RdbParser(visitor, { ...options, size: file.size }), options);
     } finally {
       file.close();
     }
@@ -147,7 +153,7 @@ export function* readPreamble(
   }
 }
 
-function* feed(file: InputFile, parser: RdbParser, { onProgress }: ReadOptions): Procedure<number> {
+function* feedParser(file: InputFile, parser: RdbParser, { onProgress }: ReadOptions): DiskProcedure<number> {
   const { size } = file;
   let at = 0;
   while (!parser.isComplete && at < size) {
@@ -159,5 +165,5 @@ function* feed(file: InputFile, parser: RdbParser, { onProgress }: ReadOptions):
     onProgress?.({ bytes: at, totalBytes: size });
   }
   parser.end();
-  return at - parser.rest.length;
+  return at - parser.trailingBytes.length;
 }

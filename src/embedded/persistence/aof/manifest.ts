@@ -16,7 +16,7 @@ export interface Manifest {
   /** The snapshot that the AOF starts from, or undefined if it started empty. */
   readonly base: AofPart | undefined;
   /** The incremental files with the writes since the base, in order. */
-  readonly increments: readonly AofPart[];
+  readonly incrementalFiles: readonly AofPart[];
   /** Files that are no longer needed. */
   readonly history: readonly AofPart[];
 }
@@ -25,19 +25,19 @@ export interface Manifest {
  * The only line of the manifest while the AOF's first base file is being written. It means that there is no valid AOF
  * yet.
  */
-const UNFINISHED = '# tidelock: the first base is not written yet';
-export const UNFINISHED_MANIFEST = `${UNFINISHED}\n`;
+const UNFINISHED_MARKER = '# tidelock: the first base is not written yet';
+export const UNFINISHED_MANIFEST = `${UNFINISHED_MARKER}\n`;
 
 /** Whether the manifest is the placeholder for an AOF that is being created or removed. */
 export function isUnfinished(text: string): boolean {
-  return text.trim() === UNFINISHED;
+  return text.trim() === UNFINISHED_MARKER;
 }
 
-export function formatManifest({ base, increments, history }: Manifest): string {
+export function formatManifest({ base, incrementalFiles, history }: Manifest): string {
   const line = (type: string) => (part: AofPart) =>
     `file ${formatName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
   const bases = base === undefined ? [] : [base];
-  return [...bases.map(line('b')), ...history.map(line('h')), ...increments.map(line('i'))].join('');
+  return [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))].join('');
 }
 
 /**
@@ -49,20 +49,20 @@ function formatName(name: string): string {
 }
 
 /** Returns the files to load, in order. */
-export function partsOf({ base, increments }: Manifest): readonly AofPart[] {
-  return base === undefined ? increments : [base, ...increments];
+export function partsOf({ base, incrementalFiles }: Manifest): readonly AofPart[] {
+  return base === undefined ? incrementalFiles : [base, ...incrementalFiles];
 }
 
 /**
  * Matches a manifest line whose file name isn't quoted, even if the name needs quoting. Older tidelock versions didn't
  * quote names that contain spaces or quotes, and redis-server doesn't quote names that contain a single quote.
  */
-const UNQUOTED = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.aof)) seq (\d+) type ([bhi])$/;
+const UNQUOTED_LINE_PATTERN = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.aof)) seq (\d+) type ([bhi])$/;
 
 /** @returns the manifest, or a string that says what is wrong with it */
 export function parseManifest(text: string): Manifest | string {
   let base: AofPart | undefined;
-  const increments: AofPart[] = [];
+  const incrementalFiles: AofPart[] = [];
   const history: AofPart[] = [];
   for (const [index, line] of text.replace(/\n$/, '').split('\n').entries()) {
     if (line.startsWith('#')) continue;
@@ -71,17 +71,17 @@ export function parseManifest(text: string): Manifest | string {
     const { type, ...part } = found;
     if (type === 'h') history.push(part);
     else if (type === 'i') {
-      if (part.sequence <= (increments.at(-1)?.sequence ?? 0)) return 'its files are out of order';
-      increments.push(part);
+      if (part.sequence <= (incrementalFiles.at(-1)?.sequence ?? 0)) return 'its files are out of order';
+      incrementalFiles.push(part);
     } else if (base === undefined) base = part;
     else return 'it lists two base files';
   }
-  if (base === undefined && increments.length === 0) return 'it lists no files';
-  return { base, increments, history };
+  if (base === undefined && incrementalFiles.length === 0) return 'it lists no files';
+  return { base, incrementalFiles, history };
 }
 
 function parseLine(line: string): (AofPart & { readonly type: string }) | undefined {
-  const [, unquoted] = UNQUOTED.exec(line) ?? [];
+  const [, unquoted] = UNQUOTED_LINE_PATTERN.exec(line) ?? [];
   const words = splitArguments(
     unquoted === undefined ? line : line.replace(unquoted, () => quoteArgument(bytes(unquoted))),
   );

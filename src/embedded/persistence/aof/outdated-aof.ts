@@ -15,7 +15,7 @@ import { AofDirectory, type AofNames } from './aof-directory.ts';
 /** How much of a snapshot to read for its auxiliary fields, which come before the data. */
 const HEAD_BYTES = 4096;
 /** All time zone offsets are multiples of this. */
-const ZONE_STEP_SECONDS = 15 * 60;
+const TIME_ZONE_STEP_SECONDS = 15 * 60;
 /** ZIP archives store times with a resolution of two seconds. */
 const ZIP_RESOLUTION_SECONDS = 2;
 
@@ -25,7 +25,8 @@ export async function isOutdated(aof: AofDirectory, snapshot: string): Promise<b
   const paths = await aof.paths();
   if (paths.length === 0) return false;
   const auxFields = await readAuxFields(snapshot);
-  const lastWriteSeconds = Math.max(...paths.map(modifiedSeconds)) - clockError(auxFields, snapshot);
+  const lastWriteSeconds =
+    Math.max(...paths.map(modifiedSeconds)) - estimateMtimeSkewSeconds(auxFields, snapshot);
   if (auxFields.has(OWN_AUX_FIELD) || creationSeconds(auxFields) <= lastWriteSeconds) return false;
   // Some copy and archive tools reset modification times, which can make the AOF look older than it is. To detect that,
   // read the creation time recorded in the AOF's base file. If that is later than the AOF's last modification, the
@@ -38,10 +39,12 @@ export async function isOutdated(aof: AofDirectory, snapshot: string): Promise<b
  * in another time zone shifts the times. This is detected when the snapshot's modification time is earlier than the
  * creation time recorded in it.
  */
-function clockError(auxFields: ReadonlyMap<string, string>, snapshot: string): number {
+function estimateMtimeSkewSeconds(auxFields: ReadonlyMap<string, string>, snapshot: string): number {
   const aheadSeconds = modifiedSeconds(snapshot) - creationSeconds(auxFields);
-  if (aheadSeconds > -ZONE_STEP_SECONDS) return 0;
-  return Math.floor((aheadSeconds + ZIP_RESOLUTION_SECONDS) / ZONE_STEP_SECONDS) * ZONE_STEP_SECONDS;
+  if (aheadSeconds > -TIME_ZONE_STEP_SECONDS) return 0;
+  return (
+    Math.floor((aheadSeconds + ZIP_RESOLUTION_SECONDS) / TIME_ZONE_STEP_SECONDS) * TIME_ZONE_STEP_SECONDS
+  );
 }
 
 function modifiedSeconds(path: string): number {
@@ -56,7 +59,7 @@ function creationSeconds(auxFields: ReadonlyMap<string, string>): number {
 /** An AOF that is older than the snapshot. */
 export interface OutdatedAof {
   /** Renames the AOF so that it is no longer used. Call it after the snapshot has been loaded. */
-  setAside(): Promise<void>;
+  renameAsOutdated(): Promise<void>;
 }
 
 /**
@@ -72,17 +75,17 @@ export async function findOutdatedAof(
   const files = new AofDirectory(directory, names);
   if (!(await isOutdated(files, snapshot))) return undefined;
   return {
-    setAside: async () => {
-      const path = existsSync(files.manifestPath) ? files.path : files.singlePath;
-      const kept = unusedName(`${path}.outdated`);
-      await disk.rename(path, kept).later();
-      await disk.syncDirectory(directory).later();
+    renameAsOutdated: async () => {
+      const path = existsSync(files.manifestPath) ? files.path : files.legacyFilePath;
+      const kept = findUnusedName(`${path}.outdated`);
+      await disk.rename(path, kept).runAsync();
+      await disk.syncDirectory(directory).runAsync();
       aof?.(`The AOF is older than the snapshot, which was loaded instead. The AOF was moved to ${kept}`);
     },
   };
 }
 
-function unusedName(path: string): string {
+function findUnusedName(path: string): string {
   let name = path;
   for (let count = 2; existsSync(name); count++) name = `${path}.${count}`;
   return name;

@@ -19,15 +19,15 @@ import { isSelect } from './file/corruption.ts';
 const OUT_OF_MEMORY =
   'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
-export class Replay {
+export class AofReplayer {
   readonly #core: Core;
   readonly #session: Session;
   readonly #dropped: DroppedTally;
-  readonly #advice: string;
+  readonly #errorAdvice: string;
 
   /** @param startCommand the shell command that starts a server on these files */
   constructor(core: Core, dropped: DroppedTally, startCommand = 'tidelock serve') {
-    this.#advice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or set skip-unsupported-data in the engine's config`;
+    this.#errorAdvice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or set skip-unsupported-data in the engine's config`;
     this.#core = core;
     this.#dropped = dropped;
     const db = core.keyspace.databases[0] as Session['db'];
@@ -37,19 +37,21 @@ export class Replay {
   }
 
   /** Returns the visitor for the commands of one file. It throws an AofFileError for a command that can't be applied. */
-  of(path: string): GroupVisitor {
+  visitorFor(path: string): GroupVisitor {
     return (group, offset) => {
       for (const argv of group) {
         let failure = this.#run(argv, path);
         if (failure === WRONG_TYPE && this.#deleteExpiredKeys(argv)) failure = this.#run(argv, path);
-        if (failure === undefined || this.#skips(argv, failure)) continue;
+        if (failure === undefined || this.#trySkipCommand(argv, failure)) continue;
         const location = group.length > 1 ? `in the transaction at byte ${offset}` : `at byte ${offset}`;
         const outcome =
           failure === 'unknown' ? 'which tidelock does not support' : `which failed (${failure.text})`;
-        const advice = isSelect(argv) ? 'Nothing was changed. Increase the databases setting' : this.#advice;
+        const advice = isSelect(argv)
+          ? 'Nothing was changed. Increase the databases setting'
+          : this.#errorAdvice;
         throw new AofFileError(
           path,
-          `it contains the command '${nameOf(argv)}' ${location}, ${outcome}. ${advice}`,
+          `it contains the command '${commandNameOf(argv)}' ${location}, ${outcome}. ${advice}`,
           offset,
         );
       }
@@ -82,23 +84,23 @@ export class Replay {
   }
 
   /** Decides whether loading goes on without a command, and records the command if so. */
-  #skips(argv: readonly ByteString[], failure: ErrorReply | 'unknown'): boolean {
+  #trySkipCommand(argv: readonly ByteString[], failure: ErrorReply | 'unknown'): boolean {
     const { config } = this.#core;
     // Without the SELECT, the following writes would go to the wrong database.
     if (isSelect(argv) || config['propagation-error-behavior'] === 'panic') return false;
     // tidelock 0.1 accepted writes to the last 24 bytes of a 512 MiB string, which V8 can't represent. Its AOFs must open.
     if (failure === TOO_LONG) this.#dropped.add('writes beyond the maximum length of a string', argv[1]);
-    else if (failure === NO_SUCH_KEY && /^rename(nx)?$/i.test(nameOf(argv))) {
+    else if (failure === NO_SUCH_KEY && /^rename(nx)?$/i.test(commandNameOf(argv))) {
       // Redis and tidelock 0.3 don't log the keys of DEBUG POPULATE. The renamed key replaced its destination all the same.
       this.#session.db.delete(argv[2] as ByteString);
       this.#dropped.add('renamed keys whose values were never in the AOF', argv[2]);
     } else if (config['skip-unsupported-data'])
-      this.#dropped.add(`${nameOf(argv)} commands that could not be applied`);
+      this.#dropped.add(`${commandNameOf(argv)} commands that could not be applied`);
     else return false;
     return true;
   }
 }
 
-function nameOf(argv: readonly ByteString[]): string {
+function commandNameOf(argv: readonly ByteString[]): string {
   return toText(argv[0] as ByteString);
 }

@@ -19,15 +19,15 @@ import {
 } from 'node:fs';
 import * as files from 'node:fs/promises';
 import { retryWhileBusy, retryWhileBusyAsync } from '../../../base/busy-file.ts';
-import type { Operation } from './operation.ts';
+import type { DiskOperation } from './operation.ts';
 
 /** A file that is open for writing. */
 export interface OpenFile {
   /** Appends all of the bytes. */
-  write(bytes: Uint8Array): Operation<void>;
+  write(bytes: Uint8Array): DiskOperation<void>;
   /** Completes when everything written so far is on disk. */
-  sync(): Operation<void>;
-  close(): Operation<void>;
+  sync(): DiskOperation<void>;
+  close(): DiskOperation<void>;
 }
 
 /** A file with synchronous appends, for the AOF, where a write must be complete before its reply is sent. */
@@ -37,32 +37,32 @@ export interface AppendableFile {
   /** Truncates the file, and continues writing from there. */
   truncate(size: number): void;
   /** Completes when everything written so far is on disk. */
-  sync(): Operation<void>;
+  sync(): DiskOperation<void>;
   close(): void;
 }
 
 export interface Disk {
   /** Opens a file for appending after truncating it to `size` bytes. Creates the file if necessary. */
-  grow(path: string, size: number): Operation<AppendableFile>;
+  openForAppend(path: string, size: number): DiskOperation<AppendableFile>;
   /** Creates a directory unless it exists. */
-  createDirectory(path: string): Operation<void>;
+  createDirectory(path: string): DiskOperation<void>;
   /** Removes a directory and its contents, if it exists. */
-  removeDirectory(path: string): Operation<void>;
+  removeDirectory(path: string): DiskOperation<void>;
   /** Creates a file, replacing any existing one. */
-  create(path: string): Operation<OpenFile>;
+  create(path: string): DiskOperation<OpenFile>;
   /** Renames a file atomically, replacing any existing file with the new name. */
-  rename(from: string, to: string): Operation<void>;
+  rename(from: string, to: string): DiskOperation<void>;
   /** Completes when the directory's entries are on disk. */
-  syncDirectory(path: string): Operation<void>;
+  syncDirectory(path: string): DiskOperation<void>;
   /** Removes a file if it exists. */
-  remove(path: string): Operation<void>;
+  remove(path: string): DiskOperation<void>;
 }
 
 /**
  * The error codes of file systems that can't fsync a directory and don't need to: network drives, shared directories of
  * virtual machines, and some FUSE file systems. redis-server ignores such errors too (`fsyncFileDir` in util.c).
  */
-const DIRECTORY_SYNC_UNSUPPORTED: ReadonlySet<string> = new Set([
+const DIRECTORY_SYNC_UNSUPPORTED_CODES: ReadonlySet<string> = new Set([
   ...['EBADF', 'EINVAL', 'EISDIR', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EPERM'],
   ...(process.platform === 'win32' ? ['EACCES'] : []),
 ]);
@@ -74,23 +74,23 @@ class RealFile implements OpenFile {
     this.#handle = handle;
   }
 
-  write(bytes: Uint8Array): Operation<void> {
+  write(bytes: Uint8Array): DiskOperation<void> {
     return {
-      now: () => {
+      runSync: () => {
         for (let at = 0; at < bytes.length; ) at += writeSync(this.#fd, bytes, at);
       },
-      later: async () => {
+      runAsync: async () => {
         for (let at = 0; at < bytes.length; ) at += (await this.#file.write(bytes, at)).bytesWritten;
       },
     };
   }
 
-  sync(): Operation<void> {
-    return { now: () => fsyncSync(this.#fd), later: () => this.#file.sync() };
+  sync(): DiskOperation<void> {
+    return { runSync: () => fsyncSync(this.#fd), runAsync: () => this.#file.sync() };
   }
 
-  close(): Operation<void> {
-    return { now: () => closeSync(this.#fd), later: () => this.#file.close() };
+  close(): DiskOperation<void> {
+    return { runSync: () => closeSync(this.#fd), runAsync: () => this.#file.close() };
   }
 
   /** The descriptor, for a file that was opened synchronously. */
@@ -137,10 +137,10 @@ export class RealAppendableFile implements AppendableFile {
     this.#size = size;
   }
 
-  sync(): Operation<void> {
+  sync(): DiskOperation<void> {
     return {
-      now: () => fdatasyncSync(this.#fd),
-      later: () =>
+      runSync: () => fdatasyncSync(this.#fd),
+      runAsync: () =>
         new Promise((resolve, reject) =>
           fdatasync(this.#fd, (error) => (error === null ? resolve() : reject(error))),
         ),
@@ -164,7 +164,7 @@ function openForAppendSync(path: string, size: number): AppendableFile {
 }
 
 /** Doesn't create parent directories, so that a deleted data directory stays deleted. */
-function createDirectoryNow(path: string): void {
+function createDirectorySync(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
@@ -173,35 +173,36 @@ function createDirectoryNow(path: string): void {
 }
 
 /** Wraps an operation that is fast enough to run synchronously in both modes. */
-function alwaysSync<Result>(act: () => Result): Operation<Result> {
-  return { now: act, later: async () => act() };
+function alwaysSync<Result>(act: () => Result): DiskOperation<Result> {
+  return { runSync: act, runAsync: async () => act() };
 }
 
-function retrying({ now, later }: Operation<void>): Operation<void> {
-  return { now: () => retryWhileBusy(now), later: () => retryWhileBusyAsync(later) };
+function withBusyRetry({ runSync, runAsync }: DiskOperation<void>): DiskOperation<void> {
+  return { runSync: () => retryWhileBusy(runSync), runAsync: () => retryWhileBusyAsync(runAsync) };
 }
 
 /** The disk of this machine. */
 export const realDisk: Disk = {
-  grow: (path, size) => alwaysSync(() => openForAppendSync(path, size)),
-  createDirectory: (path) => alwaysSync(() => createDirectoryNow(path)),
+  openForAppend: (path, size) => alwaysSync(() => openForAppendSync(path, size)),
+  createDirectory: (path) => alwaysSync(() => createDirectorySync(path)),
   removeDirectory: (path) =>
-    retrying({
-      now: () => rmSync(path, { recursive: true, force: true }),
-      later: () => files.rm(path, { recursive: true, force: true }),
+    withBusyRetry({
+      runSync: () => rmSync(path, { recursive: true, force: true }),
+      runAsync: () => files.rm(path, { recursive: true, force: true }),
     }),
   create: (path) => ({
-    now: () => new RealFile(openSync(path, 'w')),
-    later: async () => new RealFile(await files.open(path, 'w')),
+    runSync: () => new RealFile(openSync(path, 'w')),
+    runAsync: async () => new RealFile(await files.open(path, 'w')),
   }),
-  rename: (from, to) => retrying({ now: () => renameSync(from, to), later: () => files.rename(from, to) }),
+  rename: (from, to) =>
+    withBusyRetry({ runSync: () => renameSync(from, to), runAsync: () => files.rename(from, to) }),
   remove: (path) =>
-    retrying({
-      now: () => rmSync(path, { force: true }),
-      later: () => files.rm(path, { force: true }),
+    withBusyRetry({
+      runSync: () => rmSync(path, { force: true }),
+      runAsync: () => files.rm(path, { force: true }),
     }),
   syncDirectory: (path) => ({
-    now: () => {
+    runSync: () => {
       try {
         const directory = openSync(path, 'r');
         try {
@@ -213,7 +214,7 @@ export const realDisk: Disk = {
         if (!cannotSyncDirectories(error)) throw error;
       }
     },
-    later: async () => {
+    runAsync: async () => {
       try {
         const directory = await files.open(path, 'r');
         try {
@@ -229,7 +230,7 @@ export const realDisk: Disk = {
 };
 
 function cannotSyncDirectories(error: unknown): boolean {
-  return DIRECTORY_SYNC_UNSUPPORTED.has((error as NodeJS.ErrnoException).code ?? '');
+  return DIRECTORY_SYNC_UNSUPPORTED_CODES.has((error as NodeJS.ErrnoException).code ?? '');
 }
 
 export function isDiskFull(error: unknown): boolean {

@@ -1,7 +1,7 @@
 /** A file that is read in chunks, either synchronously or asynchronously. */
 import { closeSync, fstatSync, openSync, read, readSync } from 'node:fs';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
-import type { Operation } from './operation.ts';
+import type { DiskOperation } from './operation.ts';
 
 export class InputFile {
   readonly size: number;
@@ -17,11 +17,11 @@ export class InputFile {
    * Reads from file offset `position` into `target`, starting at index `start`. Returns the number of bytes read, which
    * is 0 at EOF.
    */
-  read(target: Buffer, start: number, position: number): Operation<number> {
+  read(target: Buffer, start: number, position: number): DiskOperation<number> {
     const length = target.length - start;
     return {
-      now: () => readSync(this.#fd, target, start, length, position),
-      later: () =>
+      runSync: () => readSync(this.#fd, target, start, length, position),
+      runAsync: () =>
         new Promise((resolve, reject) =>
           read(this.#fd, target, start, length, position, (error, count) =>
             error === null ? resolve(count) : reject(error),

@@ -4,27 +4,27 @@
  * crash after any operation.
  */
 
-export interface Operation<Result> {
-  now(): Result;
-  later(): Promise<Result>;
+export interface DiskOperation<Result> {
+  runSync(): Result;
+  runAsync(): Promise<Result>;
 }
 
 /** A sequence of disk operations. */
-export type Procedure<Result> = Generator<Operation<unknown>, Result, unknown>;
+export type DiskProcedure<Result> = Generator<DiskOperation<unknown>, Result, unknown>;
 
 /** Yields one operation, and returns its result with the right type. */
-export function* perform<Result>(operation: Operation<Result>): Procedure<Result> {
+export function* perform<Result>(operation: DiskOperation<Result>): DiskProcedure<Result> {
   return (yield operation) as Result;
 }
 
 /** Runs a procedure synchronously, blocking the event loop. */
-export function runNow<Result>(procedure: Procedure<Result>): Result {
+export function runProcedureSync<Result>(procedure: DiskProcedure<Result>): Result {
   let step = procedure.next();
   while (!step.done) {
     const operation = step.value;
     let result: unknown;
     try {
-      result = operation.now();
+      result = operation.runSync();
     } catch (error) {
       step = procedure.throw(error);
       continue;
@@ -35,13 +35,13 @@ export function runNow<Result>(procedure: Procedure<Result>): Result {
 }
 
 /** Runs a procedure asynchronously, one operation at a time. */
-export async function runLater<Result>(procedure: Procedure<Result>): Promise<Result> {
+export async function runProcedureAsync<Result>(procedure: DiskProcedure<Result>): Promise<Result> {
   let step = procedure.next();
   while (!step.done) {
     const operation = step.value;
     let result: unknown;
     try {
-      result = await operation.later();
+      result = await operation.runAsync();
     } catch (error) {
       step = procedure.throw(error);
       continue;

@@ -4,12 +4,12 @@
  */
 import { dirname, join } from 'node:path';
 import type { Disk, OpenFile } from './disk.ts';
-import { type Procedure, perform } from './operation.ts';
+import { type DiskProcedure, perform } from './operation.ts';
 
 /** The file is synced after this many bytes, so that the final sync is quick. */
 const SYNC_EVERY_BYTES = 8 * 2 ** 20;
 /** Matches the temporary files that a crash may have left. */
-export const TEMPORARY = /^temp-tidelock-[0-9a-f]+\.rdb$/;
+export const TEMPORARY_FILE_PATTERN = /^temp-tidelock-[0-9a-f]+\.rdb$/;
 
 export function temporaryPath(directory: string, name: string): string {
   return join(directory, `temp-tidelock-${name}.rdb`);
@@ -24,13 +24,13 @@ export interface SaveTarget {
   readonly disk: Disk;
   readonly path: string;
   /** A unique hex string for the temporary file's name. */
-  readonly name: string;
+  readonly tempFileId: string;
 }
 
 /** Returns the size of the new file. @throws Error if the disk fails, leaving the old file unchanged */
-export function* saveFile(chunks: Chunks, { disk, path, name }: SaveTarget): Procedure<number> {
+export function* saveFile(chunks: Chunks, { disk, path, tempFileId }: SaveTarget): DiskProcedure<number> {
   const directory = dirname(path);
-  const temporary = temporaryPath(directory, name);
+  const temporary = temporaryPath(directory, tempFileId);
   const file = yield* perform(disk.create(temporary));
   let bytes = 0;
   try {
@@ -48,7 +48,7 @@ export function* saveFile(chunks: Chunks, { disk, path, name }: SaveTarget): Pro
   return bytes;
 }
 
-function* writeAll(chunks: Chunks, file: OpenFile): Procedure<number> {
+function* writeAll(chunks: Chunks, file: OpenFile): DiskProcedure<number> {
   let bytes = 0;
   let unsynced = 0;
   for (let chunk = chunks.next(); chunk !== undefined; chunk = chunks.next()) {

@@ -10,12 +10,12 @@ import type { Core } from '../../core/core.ts';
 import type { StreamPosition } from '../../core/port/replication.ts';
 import { Database } from '../../keyspace/database.ts';
 import type { DatabaseHost, NewKeys } from '../../keyspace/database-host.ts';
-import { encodeMark, type MarkReader } from '../../keyspace/usage/idle-and-frequency.ts';
+import { type AccessStampContext, encodeAccessStamp } from '../../keyspace/usage/idle-and-frequency.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import type { KeyMetadata, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { writeLibraries } from '../../rdb/file/function-payload.ts';
 import type { RdbValue } from '../../rdb/value/rdb-value.ts';
-import { type ValueContext, valueFrom } from '../value/from-rdb.ts';
+import { type ValueContext, valueFromRdb } from '../value/from-rdb.ts';
 import { type DroppedData, DroppedTally } from './dropped-data.ts';
 
 /** A summary of a loaded file, passed to `onLoaded`. */
@@ -33,8 +33,8 @@ export interface LoadReport {
 }
 
 /** Thrown when a file is valid, but this engine can't load its contents. */
-export class UnfitContent extends Error {
-  override readonly name = 'UnfitContent';
+export class UnloadableContentError extends Error {
+  override readonly name = 'UnloadableContentError';
 }
 
 /** How many keys are stored at a time. */
@@ -43,7 +43,7 @@ const BATCH_SIZE = 256;
 export class DatasetLoader implements RdbVisitor {
   readonly #core: Core;
   readonly #host: DatabaseHost<Database>;
-  readonly #markReader: MarkReader;
+  readonly #accessStampContext: AccessStampContext;
   readonly #databases: readonly Database[];
   readonly #libraries: ByteString[] = [];
   readonly #modules = new Set<string>();
@@ -64,7 +64,7 @@ export class DatasetLoader implements RdbVisitor {
   /** The file's `repl-*` auxiliary fields, which give its replication ID and offset. */
   readonly #auxFields = new Map<string, string>();
   /** The expired keys that were skipped, to be reported to replicas. */
-  readonly #expired: { readonly index: number; readonly key: ByteString }[] = [];
+  readonly #skippedExpiredKeys: { readonly index: number; readonly key: ByteString }[] = [];
 
   /**
    * The context for building values. Hash fields that have expired according to its `nowMs` are skipped. With
@@ -83,8 +83,8 @@ export class DatasetLoader implements RdbVisitor {
     const nowMs = this.#keepsExpired ? () => 0 : () => keyspace.nowMs();
     this.#valueContext = { config, stats, fieldNames: keyspace.fieldNames, nowMs };
     this.#nowMs = core.world.nowMs();
-    this.#host = silentHost(core, this.#nowMs);
-    this.#markReader = { idleClock: this.#host.idleClock, lfuCounter: core.keyspace.lfuCounter };
+    this.#host = createSilentHost(core, this.#nowMs);
+    this.#accessStampContext = { idleClock: this.#host.idleClock, lfuCounter: core.keyspace.lfuCounter };
     this.#databases = core.keyspace.databases.map(
       ({ index }) => new Database(index, this.#host, new KeyTable()),
     );
@@ -94,7 +94,7 @@ export class DatasetLoader implements RdbVisitor {
   database(index: number): void {
     const database = this.#databases[index];
     if (database === undefined)
-      throw new UnfitContent(
+      throw new UnloadableContentError(
         `it has keys in database ${index}, but the engine only has ${this.#databases.length} databases (increase the databases setting)`,
       );
     this.#flushBatch();
@@ -129,23 +129,25 @@ export class DatasetLoader implements RdbVisitor {
     const { expiresAtMs } = metadata;
     if (expiresAtMs !== undefined && expiresAtMs < this.#nowMs && !this.#keepsExpired) {
       this.#keysExpired++;
-      if (this.place !== undefined) this.#expired.push({ index: this.#database.index, key });
+      if (this.replicationPosition !== undefined)
+        this.#skippedExpiredKeys.push({ index: this.#database.index, key });
       return;
     }
-    if (typeof rdb === 'string') this.#add(key, rdb, metadata);
+    if (typeof rdb === 'string') this.#addKey(key, rdb, metadata);
     else {
-      const result = valueFrom(rdb, this.#valueContext);
+      const result = valueFromRdb(rdb, this.#valueContext);
       if (result === 'empty') return;
-      if ('problem' in result) throw new UnfitContent(`${result.problem}, at the key ${JSON.stringify(key)}`);
+      if ('problem' in result)
+        throw new UnloadableContentError(`${result.problem}, at the key ${JSON.stringify(key)}`);
       if (rdb.kind === 'hash' && rdb.fieldExpiresAtMs !== undefined)
         this.#expiringHashes.push({ index: this.#database.index, key });
-      this.#add(key, result.value, metadata);
+      this.#addKey(key, result.value, metadata);
     }
     this.#keysLoaded++;
   }
 
   /** The replication ID and offset of the data, or undefined if the file doesn't record them. */
-  get place(): StreamPosition | undefined {
+  get replicationPosition(): StreamPosition | undefined {
     const id = this.#auxFields.get('repl-id');
     const offset = Number(this.#auxFields.get('repl-offset') ?? -1);
     const db = Number(this.#auxFields.get('repl-stream-db') ?? -1);
@@ -156,22 +158,22 @@ export class DatasetLoader implements RdbVisitor {
    * Resumes replication from the file's offset. Call it after `finish`. Replicas get a deletion for each key that was
    * skipped as expired.
    */
-  resumeStream(): void {
-    const { place } = this;
-    if (place === undefined) return;
+  resumeReplication(): void {
+    const { replicationPosition } = this;
+    if (replicationPosition === undefined) return;
     const { replication, executor, effects, config } = this.#core;
     const history = replication.get();
     if (history === undefined) return;
-    history.resume(place);
-    if (this.#expired.length === 0) return;
+    history.resume(replicationPosition);
+    if (this.#skippedExpiredKeys.length === 0) return;
     executor.background(() => {
-      for (const { index, key } of this.#expired)
+      for (const { index, key } of this.#skippedExpiredKeys)
         effects.record(index, [deletionCommand(config['lazyfree-lazy-expire']), key]);
     });
   }
 
   /** Whether any loaded key already exists in the engine. */
-  get isOverlapping(): boolean {
+  get hasKeyConflicts(): boolean {
     return this.#databases.some((db) => {
       const there = this.#core.keyspace.databases[db.index] as Database;
       for (const [key] of db.entries()) if (there.has(key)) return true;
@@ -186,7 +188,7 @@ export class DatasetLoader implements RdbVisitor {
     for (const db of core.keyspace.databases) {
       const loaded = this.#databases[db.index] as Database;
       core.watches.touchAll(db, loaded);
-      if (options.keepsData) merge(db, loaded);
+      if (options.keepsData) mergeDatabase(db, loaded);
       else db.swapWith(loaded);
       core.waiting.markAllReady(db);
     }
@@ -200,13 +202,13 @@ export class DatasetLoader implements RdbVisitor {
       keysLoaded: this.#keysLoaded,
       keysExpired: this.#keysExpired,
       modules: [...this.#modules],
-      ...this.#dropped.field,
+      ...this.#dropped.reportField,
       persistedFields: 0,
     };
   }
 
-  #add(key: ByteString, value: Value, metadata: KeyMetadata): void {
-    this.#batch.add(key, value, metadata.expiresAtMs, encodeMark(this.#markReader, metadata));
+  #addKey(key: ByteString, value: Value, metadata: KeyMetadata): void {
+    this.#batch.add(key, value, metadata.expiresAtMs, encodeAccessStamp(this.#accessStampContext, metadata));
     if (this.#batch.size === BATCH_SIZE) this.#flushBatch();
   }
 
@@ -217,7 +219,7 @@ export class DatasetLoader implements RdbVisitor {
     const count = this.#database.addMany(batch);
     if (count === batch.size) return;
     const twice = JSON.stringify(batch.keys[count]);
-    throw new UnfitContent(`it has the key ${twice} twice in database ${this.#database.index}`);
+    throw new UnloadableContentError(`it has the key ${twice} twice in database ${this.#database.index}`);
   }
 
   /** Loads the function libraries atomically. If one fails, the existing functions stay unchanged. */
@@ -229,13 +231,13 @@ export class DatasetLoader implements RdbVisitor {
       functions.restore(writeLibraries(this.#libraries), policy, { isStored: true });
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
-      throw new UnfitContent(`a function library failed to load: ${error.text}`);
+      throw new UnloadableContentError(`a function library failed to load: ${error.text}`);
     }
   }
 }
 
 /** Copies the keys of a loaded database into `db`, overwriting keys with the same name. */
-function merge(db: Database, loaded: Database): void {
+function mergeDatabase(db: Database, loaded: Database): void {
   for (const [key, value] of loaded.entries()) {
     db.replace(key, value);
     const atMs = loaded.expiryOf(key);
@@ -247,7 +249,7 @@ function merge(db: Database, loaded: Database): void {
  * Returns a `DatabaseHost` that sends no notifications and never expires keys, for databases that are still being
  * loaded.
  */
-function silentHost({ keyspace: { accessRule } }: Core, nowMs: number): DatabaseHost<Database> {
+function createSilentHost({ keyspace: { accessRule } }: Core, nowMs: number): DatabaseHost<Database> {
   const nothing = (): void => {};
   return {
     nowMs: () => Number.NEGATIVE_INFINITY,

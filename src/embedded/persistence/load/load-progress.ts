@@ -6,7 +6,7 @@ const LOG_INTERVAL_MS = 5000;
 
 type Progress = Parameters<NonNullable<ReadOptions['onProgress']>>[0];
 
-export class LoadProgress {
+export class LoadProgressLogger {
   readonly #world: World;
   readonly #log: (message: string) => void;
   readonly #startMs: number;
@@ -18,7 +18,7 @@ export class LoadProgress {
     this.#startMs = world.monotonicMs();
   }
 
-  progress({ bytes, totalBytes }: Progress): void {
+  logProgress({ bytes, totalBytes }: Progress): void {
     const nowMs = this.#world.monotonicMs();
     if (this.#lastLoggedMs !== undefined && nowMs - this.#lastLoggedMs < LOG_INTERVAL_MS) return;
     const megabytes = (totalBytes / 2 ** 20).toFixed(1);
@@ -31,7 +31,7 @@ export class LoadProgress {
   }
 
   /** Logs the total time, unless nothing was loaded. `source` uses redis-server's wording. */
-  end(source: 'disk' | 'append only file'): void {
+  logFinished(source: 'disk' | 'append only file'): void {
     if (this.#lastLoggedMs === undefined) return;
     const seconds = (this.#world.monotonicMs() - this.#startMs) / 1000;
     this.#log(`DB loaded from ${source}: ${seconds.toFixed(3)} seconds`);

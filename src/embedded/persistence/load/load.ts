@@ -19,7 +19,7 @@ export async function loadOwnSnapshot(core: Core, path: string, options: ReadOpt
   const loader = new DatasetLoader(core, { keepsExpired: core.config.replicaof !== '' });
   await readRdbFile(path, loader, options);
   const report = loader.finish();
-  loader.resumeStream();
+  loader.resumeReplication();
   return report;
 }
 

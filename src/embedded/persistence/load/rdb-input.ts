@@ -8,12 +8,12 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { retryWhileBusy, retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { isError } from '../../../base/error.ts';
-import { nextTurn } from '../../../base/event-loop.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
 import { RdbParser, type RdbParserOptions, type RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { isGzip } from '../../rdb/file/foreign-file.ts';
 import { RdbFileError } from '../../rdb/file/rdb-file-error.ts';
-import { RdbDamage } from '../../rdb/rdb-damage.ts';
-import { UnfitContent } from './dataset-loader.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
+import { UnloadableContentError } from './dataset-loader.ts';
 
 /** The chunk size. Parsing one chunk takes a few milliseconds. */
 const CHUNK_BYTES = 256 * 1024;
@@ -38,7 +38,7 @@ export async function readRdbFile(
       const isCompressed = isGzip(first);
       const parser = new RdbParser(visitor, isCompressed ? options : { ...options, size });
       const chunks = chunksOf(file, first, (bytes) => options.onProgress?.({ bytes, totalBytes: size }));
-      await feed(parser, isCompressed ? gunzipped(chunks) : chunks);
+      await feedParser(parser, isCompressed ? gunzipped(chunks) : chunks);
       return parser;
     } finally {
       await file.close();
@@ -56,7 +56,7 @@ export async function readRdbBytes(
     const isCompressed = isGzip(content);
     const parser = new RdbParser(visitor, isCompressed ? options : { ...options, size: content.length });
     const chunks = slicesOf(content);
-    await feed(parser, isCompressed ? gunzipped(chunks) : chunks);
+    await feedParser(parser, isCompressed ? gunzipped(chunks) : chunks);
     return parser;
   });
 }
@@ -108,11 +108,12 @@ async function withFileName(file: string, read: () => Promise<RdbParser>): Promi
  */
 export function toRdbFileError(file: string, error: unknown): unknown {
   if (!isError(error)) return error;
-  const isOfFile = error instanceof RdbDamage || error instanceof UnfitContent || 'code' in error;
+  const isOfFile =
+    error instanceof RdbCorruptionError || error instanceof UnloadableContentError || 'code' in error;
   return isOfFile ? new RdbFileError(file, error) : error;
 }
 
-async function feed(parser: RdbParser, chunks: AsyncIterable<Buffer>): Promise<void> {
+async function feedParser(parser: RdbParser, chunks: AsyncIterable<Buffer>): Promise<void> {
   for await (const chunk of chunks) {
     parser.push(chunk);
     if (parser.isComplete) return;
@@ -143,7 +144,7 @@ async function* slicesOf(content: Uint8Array): AsyncGenerator<Buffer> {
   const whole = Buffer.from(content.buffer, content.byteOffset, content.byteLength);
   for (let at = 0; at < whole.length; at += CHUNK_BYTES) {
     yield whole.subarray(at, at + CHUNK_BYTES);
-    await new Promise<void>((resolve) => void nextTurn(resolve));
+    await new Promise<void>((resolve) => void realSetImmediate(resolve));
   }
 }
 

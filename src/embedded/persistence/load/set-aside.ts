@@ -6,7 +6,7 @@ import { DatasetLoader } from './dataset-loader.ts';
  * Empties the engine, and returns a function that restores the old data. Call that function in the same event loop
  * turn, because keys don't expire while they are set aside.
  */
-export function setAside(core: Core): () => void {
+export function stashDataset(core: Core): () => void {
   const libraries = [...(core.scripts.used?.functions.libraries() ?? [])];
   const loader = new DatasetLoader(core);
   loader.finish();

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fstatSync, openSync, utimesSync, writeSync } from 'node:fs';
 import type { Timer, World } from '../../../base/world.ts';
 import { realDisk } from '../disk/disk.ts';
-import { type LivenessSocket, listenAs } from './liveness-socket.ts';
-import { entryPath, identityOf, listIds, RENEW_MS } from './lock-files.ts';
+import { type LivenessSocket, openLivenessSocket } from './liveness-socket.ts';
+import { entryPath, listClaimIds, lockFileIdentity, RENEW_INTERVAL_MS } from './lock-files.ts';
 
-export class Claim {
+export class DirectoryClaim {
   readonly id: string;
   readonly directory: string;
   /** Called once, when this process notices that it has been evicted. */
@@ -21,11 +21,11 @@ export class Claim {
   #checkedAtMs = 0;
 
   /** @throws Error if the directory can't be written */
-  static async create(directory: string, world: World): Promise<Claim> {
+  static async create(directory: string, world: World): Promise<DirectoryClaim> {
     const id = randomBytes(8).toString('hex');
-    const socket = await listenAs(id);
+    const socket = await openLivenessSocket(id);
     try {
-      return new Claim(directory, { id, socket, world });
+      return new DirectoryClaim(directory, { id, socket, world });
     } catch (error) {
       await socket?.close();
       throw error;
@@ -46,7 +46,7 @@ export class Claim {
     this.#socket = socket;
     this.#path = entryPath(directory, id, 'lock');
     this.#createLockFile();
-    this.#timer = world.setTimer(() => this.#renew(), RENEW_MS);
+    this.#timer = world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
   }
 
   /** Asks the file system whether the claim still stands. Returns false if it can't tell. */
@@ -82,7 +82,7 @@ export class Claim {
     this.#state = 'released';
     this.#timer?.cancel();
     try {
-      realDisk.remove(this.#path).now();
+      realDisk.remove(this.#path).runSync();
     } catch {
       // The directory may have become read-only. The next owner removes what is left.
     }
@@ -93,7 +93,10 @@ export class Claim {
   #createLockFile(): void {
     const fd = openSync(this.#path, 'w');
     try {
-      writeSync(fd, `${identityOf(this.directory, fstatSync(fd).ino)}\n${this.#socket?.location ?? ''}\n`);
+      writeSync(
+        fd,
+        `${lockFileIdentity(this.directory, fstatSync(fd).ino)}\n${this.#socket?.location ?? ''}\n`,
+      );
     } catch {
       // The disk is probably full. The lock still works, because other processes fall back on watching the file.
     }
@@ -109,14 +112,14 @@ export class Claim {
       // As at startup, only a look after creating the lock file is sure to see every rival.
       isReclaimed = this.#isUncontested();
     } finally {
-      if (!isReclaimed) realDisk.remove(this.#path).now();
+      if (!isReclaimed) realDisk.remove(this.#path).runSync();
     }
     return isReclaimed;
   }
 
   #isUncontested(): boolean {
     return (
-      listIds(this.directory, 'lock').every((id) => id === this.id) &&
+      listClaimIds(this.directory, 'lock').every((id) => id === this.id) &&
       !existsSync(entryPath(this.directory, this.id, 'evicted')) &&
       this.isDataUnchanged()
     );
@@ -124,7 +127,7 @@ export class Claim {
 
   #renew(): void {
     if (this.isLost()) return;
-    this.#timer = this.#world.setTimer(() => this.#renew(), RENEW_MS);
+    this.#timer = this.#world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
     try {
       // Only the change matters to this version, but 0.2 compares the value with its clock.
       utimesSync(this.#path, this.#world.nowMs() / 1000, this.#world.nowMs() / 1000);

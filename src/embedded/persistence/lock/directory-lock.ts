@@ -18,18 +18,18 @@ import { dirname, join, resolve } from 'node:path';
 import { RealWorld, type World } from '../../../base/world.ts';
 import { DirectoryInUse } from '../disk/directory-in-use.ts';
 import { type Disk, realDisk } from '../disk/disk.ts';
-import { TEMPORARY } from '../disk/save-file.ts';
-import { Claim } from './claim.ts';
+import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
+import { DirectoryClaim } from './claim.ts';
 import { hasLegacyOwner } from './liveness-socket.ts';
-import { entryPath, listIds, RENEW_MS } from './lock-files.ts';
+import { entryPath, listClaimIds, RENEW_INTERVAL_MS } from './lock-files.ts';
 import { OtherOwner, type OtherOwnerState } from './other-owner.ts';
 import { OwnedDisk } from './owned-disk.ts';
 
-const POLL_MS = 20;
+const POLL_INTERVAL_MS = 20;
 /** How many polls a live rival gets to back off. One in another container first has to see our lock file change. */
-const MAX_POLLS: Partial<Record<OtherOwnerState, number>> = {
+const MAX_POLLS_BY_STATE: Partial<Record<OtherOwnerState, number>> = {
   listening: 10,
-  renewing: (1.5 * RENEW_MS) / POLL_MS,
+  renewing: (1.5 * RENEW_INTERVAL_MS) / POLL_INTERVAL_MS,
 };
 
 export interface DirectoryLock {
@@ -42,7 +42,7 @@ export interface DirectoryLock {
   /** Whether an evicted owner may still be running, and have the AOF open. */
   readonly isTakeover: boolean;
   /** Call it before you read a file or learn that it is missing. It deletes the temporary entries beside the file. */
-  adopt(path: string): Promise<void>;
+  prepareToRead(path: string): Promise<void>;
   /** Call it when the AOF has been sealed or deleted. */
   finishTakeover(): Promise<void>;
   /** Removes the lock file synchronously, so it can be called while the process exits. */
@@ -53,14 +53,14 @@ export interface DirectoryLock {
 export async function lockDirectory(path: string, world: World = new RealWorld()): Promise<DirectoryLock> {
   const directory = resolve(path);
   if (await hasLegacyOwner(directory)) throw new DirectoryInUse(directory);
-  const claim = await Claim.create(directory, world);
+  const claim = await DirectoryClaim.create(directory, world);
   let evicted: readonly string[];
   try {
     for (const [id, state] of await waitForOtherOwners(claim, world)) await evict(id, state, claim);
-    evicted = listIds(directory, 'evicted');
-    const fences = listIds(directory, 'fence');
+    evicted = listClaimIds(directory, 'evicted');
+    const fences = listClaimIds(directory, 'fence');
     if (!claim.isHeld()) throw new DirectoryInUse(directory);
-    for (const id of fences) await realDisk.removeDirectory(entryPath(directory, id, 'fence')).later();
+    for (const id of fences) await realDisk.removeDirectory(entryPath(directory, id, 'fence')).runAsync();
   } catch (error) {
     await claim.release();
     throw error;
@@ -71,55 +71,60 @@ export async function lockDirectory(path: string, world: World = new RealWorld()
     isLost: () => claim.isLost(),
     whenLost: (listener) => void (claim.onLost = listener),
     isTakeover: evicted.length > 0,
-    async adopt(path) {
-      const temporary = listTemporary(dirname(path));
-      if (claim.isHeld()) for (const entry of temporary) await disk.remove(entry).later();
-      disk.watch(path);
+    async prepareToRead(path) {
+      const temporary = listTemporaryEntries(dirname(path));
+      if (claim.isHeld()) for (const entry of temporary) await disk.remove(entry).runAsync();
+      disk.recordVersion(path);
       if (!claim.isHeld()) throw new DirectoryInUse(directory);
     },
     async finishTakeover() {
       // While data is loading, some files aren't watched yet, so a deleted lock file can't be replaced safely.
       claim.isDataUnchanged = () => disk.isUnchanged();
-      for (const id of evicted) await realDisk.remove(entryPath(directory, id, 'evicted')).later();
+      for (const id of evicted) await realDisk.remove(entryPath(directory, id, 'evicted')).runAsync();
     },
     release: () => claim.release(),
   };
 }
 
 /** Waits until all other claims are dead or silent, and returns their states by ID. @throws DirectoryInUse */
-async function waitForOtherOwners(claim: Claim, world: World): Promise<ReadonlyMap<string, OtherOwnerState>> {
+async function waitForOtherOwners(
+  claim: DirectoryClaim,
+  world: World,
+): Promise<ReadonlyMap<string, OtherOwnerState>> {
   const rivals = new Map<string, { readonly rival: OtherOwner; livePolls: number }>();
   for (;;) {
     const states = new Map<string, OtherOwnerState>();
-    for (const id of listIds(claim.directory, 'lock')) {
+    for (const id of listClaimIds(claim.directory, 'lock')) {
       if (id === claim.id) continue;
       const known = rivals.get(id) ?? { rival: new OtherOwner(claim.directory, id, world), livePolls: 0 };
       rivals.set(id, known);
       const state = await known.rival.check();
       states.set(id, state);
-      const maxPolls = MAX_POLLS[state];
+      const maxPolls = MAX_POLLS_BY_STATE[state];
       // If several processes start at the same time, the one with the smallest ID wins, and the others back off.
       if (maxPolls !== undefined && (id < claim.id || ++known.livePolls > maxPolls))
         throw new DirectoryInUse(claim.directory);
     }
     if ([...states.values()].every((state) => state === 'dead' || state === 'silent')) return states;
-    await new Promise<void>((resolve) => world.setTimer(resolve, POLL_MS, { keepsAlive: true }));
+    await new Promise<void>((resolve) => world.setTimer(resolve, POLL_INTERVAL_MS, { keepsAlive: true }));
   }
 }
 
-async function evict(id: string, state: OtherOwnerState, claim: Claim): Promise<void> {
+async function evict(id: string, state: OtherOwnerState, claim: DirectoryClaim): Promise<void> {
   if (!claim.isHeld()) throw new DirectoryInUse(claim.directory);
   const lock = entryPath(claim.directory, id, 'lock');
-  if (state === 'dead') return realDisk.remove(lock).later();
+  if (state === 'dead') return realDisk.remove(lock).runAsync();
   await realDisk
     .rename(lock, entryPath(claim.directory, id, 'evicted'))
-    .later()
+    .runAsync()
     .catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
     });
 }
 
-function listTemporary(directory: string): readonly string[] {
+function listTemporaryEntries(directory: string): readonly string[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
-  return readdirSync(directory).flatMap((name) => (TEMPORARY.test(name) ? [join(directory, name)] : []));
+  return readdirSync(directory).flatMap((name) =>
+    TEMPORARY_FILE_PATTERN.test(name) ? [join(directory, name)] : [],
+  );
 }

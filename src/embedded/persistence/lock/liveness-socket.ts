@@ -9,13 +9,13 @@ import { realpath, rm } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nextTurn, startTimeout } from '../../../base/event-loop.ts';
+import { realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
 
 /** The longest socket path that every system accepts. Node 20 and 22 silently truncate a longer one. */
 const MAX_SOCKET_PATH_BYTES = 100;
 const IS_WINDOWS = process.platform === 'win32';
 /** A connection to a missing pipe fails at once, so one that takes this long is waiting for a busy owner. */
-const BUSY_PIPE_MS = 100;
+const BUSY_PIPE_TIMEOUT_MS = 100;
 
 type Liveness = 'alive' | 'dead' | 'unreachable';
 
@@ -27,12 +27,12 @@ export interface LivenessSocket {
 }
 
 /** Resolves to undefined if listening fails, for example without a writable temporary directory. */
-export async function listenAs(id: string): Promise<LivenessSocket | undefined> {
-  const directory = fitsSocket(`${socketPath(tmpdir(), id)}~`) ? tmpdir() : '/tmp';
+export async function openLivenessSocket(id: string): Promise<LivenessSocket | undefined> {
+  const directory = fitsSocketPathLimit(`${socketPath(tmpdir(), id)}~`) ? tmpdir() : '/tmp';
   const server = await listen(socketPath(directory, id));
   if (server === undefined) return undefined;
   return {
-    location: IS_WINDOWS ? localPipes() : directory,
+    location: IS_WINDOWS ? localPipeLocation() : directory,
     close: () => {
       removeSocket(directory, id);
       return new Promise((resolve) => server.close(() => resolve()));
@@ -43,10 +43,10 @@ export async function listenAs(id: string): Promise<LivenessSocket | undefined> 
 export async function probeOwner(location: string, id: string): Promise<Liveness> {
   const liveness = await probe(socketPath(location, id));
   // We can't see the pipe of an owner on another machine, in a container or in WSL, even while it is running.
-  return IS_WINDOWS && liveness === 'dead' && location !== localPipes() ? 'unreachable' : liveness;
+  return IS_WINDOWS && liveness === 'dead' && location !== localPipeLocation() ? 'unreachable' : liveness;
 }
 
-function localPipes(): string {
+function localPipeLocation(): string {
   return `\\\\${hostname()}\\pipe`;
 }
 
@@ -67,7 +67,7 @@ export async function hasLegacyOwner(directory: string): Promise<boolean> {
   const inside = join(path, '.tidelock.sock');
   const elsewhere = socketPath(tmpdir(), createHash('sha1').update(path).digest('hex').slice(0, 16));
   for (const socket of IS_WINDOWS ? [`${elsewhere}.sock`] : [inside, elsewhere])
-    if (fitsSocket(socket) && (await probe(socket)) === 'alive') return true;
+    if (fitsSocketPathLimit(socket) && (await probe(socket)) === 'alive') return true;
   await rm(inside, { force: true });
   return false;
 }
@@ -76,7 +76,7 @@ function socketPath(directory: string, id: string): string {
   return IS_WINDOWS ? `\\\\.\\pipe\\tidelock-${id}` : join(directory, `tidelock-${id}.sock`);
 }
 
-function fitsSocket(path: string): boolean {
+function fitsSocketPathLimit(path: string): boolean {
   return Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES;
 }
 
@@ -109,6 +109,7 @@ function probe(path: string): Promise<Liveness> {
       resolve(code === deadCode ? 'dead' : 'unreachable'),
     );
     // A pipe only queues four connections, and libuv then waits for 30 s. The extra turn lets a pending error come first.
-    if (IS_WINDOWS) startTimeout(() => nextTurn(() => resolve('alive')), BUSY_PIPE_MS).unref();
+    if (IS_WINDOWS)
+      realSetTimeout(() => realSetImmediate(() => resolve('alive')), BUSY_PIPE_TIMEOUT_MS).unref();
   });
 }

@@ -3,21 +3,21 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** A `fence` is an empty directory that tidelock 0.3 kept beside its lock file. Removing it evicts that version. */
-export type Entry = 'lock' | 'fence' | 'evicted';
+export type LockEntryKind = 'lock' | 'fence' | 'evicted';
 
-const NAME = /^\.tidelock-([0-9a-f]{16})\.(lock|fence|evicted)$/;
+const ENTRY_NAME_PATTERN = /^\.tidelock-([0-9a-f]{16})\.(lock|fence|evicted)$/;
 
 /** How often an owner changes the modification time of its lock file. */
-export const RENEW_MS = 1_000;
+export const RENEW_INTERVAL_MS = 1_000;
 
-export function entryPath(directory: string, id: string, entry: Entry): string {
+export function entryPath(directory: string, id: string, entry: LockEntryKind): string {
   return join(directory, `.tidelock-${id}.${entry}`);
 }
 
 /** Returns the IDs of the claims that have this entry in the directory. */
-export function listIds(directory: string, entry: Entry): readonly string[] {
+export function listClaimIds(directory: string, entry: LockEntryKind): readonly string[] {
   return readdirSync(directory).flatMap((name) => {
-    const [, id, kind] = NAME.exec(name) ?? [];
+    const [, id, kind] = ENTRY_NAME_PATTERN.exec(name) ?? [];
     return id !== undefined && kind === entry ? [id] : [];
   });
 }
@@ -26,6 +26,6 @@ export function listIds(directory: string, entry: Entry): readonly string[] {
  * Identifies a lock file by the inode numbers of the directory and the file. These differ in a copy, but are the same
  * whichever path leads to the directory.
  */
-export function identityOf(directory: string, fileInode: number): string {
+export function lockFileIdentity(directory: string, fileInode: number): string {
   return `${statSync(directory).ino}:${fileInode}`;
 }

@@ -3,10 +3,10 @@ import { readFile, stat } from 'node:fs/promises';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import type { World } from '../../../base/world.ts';
 import { probeOwner, removeSocket } from './liveness-socket.ts';
-import { entryPath, identityOf } from './lock-files.ts';
+import { entryPath, lockFileIdentity } from './lock-files.ts';
 
 /** An unreachable rival is evicted once we have watched its lock file stay unchanged for this long. */
-const SILENCE_MS = 10_000;
+const EVICTION_TIMEOUT_MS = 10_000;
 
 /**
  * - `listening` and `renewing`: it is alive, as its socket or its lock file shows.
@@ -21,7 +21,7 @@ export class OtherOwner {
   readonly #directory: string;
   readonly #world: World;
   /** The lock file's modification time, and when we first saw that value on our own monotonic clock. */
-  #seen: { readonly mtimeMs: number; readonly atMs: number } | undefined;
+  #lastObservedMtime: { readonly mtimeMs: number; readonly atMs: number } | undefined;
   #hasRenewed = false;
 
   constructor(directory: string, id: string, world: World) {
@@ -40,7 +40,7 @@ export class OtherOwner {
     });
     if (file === undefined) return 'undecided';
     // A backup of the directory includes the original's lock file. Some mounts renumber inodes, so this is no proof.
-    if (identity !== '' && identity !== identityOf(this.#directory, file.ino)) return 'silent';
+    if (identity !== '' && identity !== lockFileIdentity(this.#directory, file.ino)) return 'silent';
     const socket = location === '' ? 'unreachable' : await probeOwner(location, this.id);
     if (socket === 'alive') return 'listening';
     if (socket === 'dead') {
@@ -48,11 +48,11 @@ export class OtherOwner {
       // macOS also refuses connections when a paused process has too many of them waiting.
       return process.platform === 'darwin' ? 'silent' : 'dead';
     }
-    if (this.#seen?.mtimeMs !== file.mtimeMs) {
-      this.#hasRenewed = this.#seen !== undefined;
-      this.#seen = { mtimeMs: file.mtimeMs, atMs: this.#world.monotonicMs() };
+    if (this.#lastObservedMtime?.mtimeMs !== file.mtimeMs) {
+      this.#hasRenewed = this.#lastObservedMtime !== undefined;
+      this.#lastObservedMtime = { mtimeMs: file.mtimeMs, atMs: this.#world.monotonicMs() };
     }
-    if (startMs - this.#seen.atMs >= SILENCE_MS) return 'silent';
+    if (startMs - this.#lastObservedMtime.atMs >= EVICTION_TIMEOUT_MS) return 'silent';
     return this.#hasRenewed ? 'renewing' : 'undecided';
   }
 }

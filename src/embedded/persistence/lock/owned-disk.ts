@@ -11,43 +11,43 @@ import { existsSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isBusy } from '../../../base/busy-file.ts';
 import { type AppendableFile, type Disk, isDiskFull, RealAppendableFile, realDisk } from '../disk/disk.ts';
-import type { Operation } from '../disk/operation.ts';
-import { TEMPORARY, temporaryPath } from '../disk/save-file.ts';
-import type { Claim } from './claim.ts';
+import type { DiskOperation } from '../disk/operation.ts';
+import { TEMPORARY_FILE_PATTERN, temporaryPath } from '../disk/save-file.ts';
+import type { DirectoryClaim } from './claim.ts';
 
 export function describeEviction(directory: string): string {
   return `this process no longer owns ${directory}: another one has taken it over, or its files were deleted`;
 }
 
 export class OwnedDisk implements Disk {
-  readonly #claim: Claim;
+  readonly #claim: DirectoryClaim;
   /** The versions of each file that this process has read or written: the last one, and one that is replacing it. */
-  readonly #versions = new Map<string, readonly (string | undefined)[]>();
+  readonly #versionsByPath = new Map<string, readonly (string | undefined)[]>();
   readonly #openFiles = new Set<RealAppendableFile>();
 
-  constructor(claim: Claim) {
+  constructor(claim: DirectoryClaim) {
     this.#claim = claim;
   }
 
   /** Remembers the current version of a file, so that `isUnchanged` notices when another process replaces it. */
-  watch(path: string): void {
-    this.#versions.set(path, [versionOf(path)]);
+  recordVersion(path: string): void {
+    this.#versionsByPath.set(path, [versionOf(path)]);
   }
 
   /** Whether no other process has written to the data files. */
   isUnchanged(): boolean {
-    for (const [path, known] of this.#versions) {
+    for (const [path, known] of this.#versionsByPath) {
       const version = versionOf(path);
       if (version !== undefined && !known.includes(version)) return false;
     }
     return [...this.#openFiles].every((file) => file.isUnchanged());
   }
 
-  grow(path: string, size: number): Operation<AppendableFile> {
-    if (!this.#contains(path)) return realDisk.grow(path, size);
+  openForAppend(path: string, size: number): DiskOperation<AppendableFile> {
+    if (!this.#isInDataDirectory(path)) return realDisk.openForAppend(path, size);
     const open = (): AppendableFile => {
-      this.#check();
-      const file = this.#guard(new RealAppendableFile(path));
+      this.#assertClaimHeld();
+      const file = this.#guardWrites(new RealAppendableFile(path));
       try {
         // This checks the claim again, which proves that the open file isn't one that a successor has created.
         file.truncate(size);
@@ -57,50 +57,51 @@ export class OwnedDisk implements Disk {
       }
       return file;
     };
-    return { now: open, later: async () => open() };
+    return { runSync: open, runAsync: async () => open() };
   }
 
-  createDirectory(path: string): Operation<void> {
-    return this.#checked(path, () => realDisk.createDirectory(path));
+  createDirectory(path: string): DiskOperation<void> {
+    return this.#withClaimCheck(path, () => realDisk.createDirectory(path));
   }
 
   create(path: string): ReturnType<Disk['create']> {
-    return this.#checked(path, () => realDisk.create(path));
+    return this.#withClaimCheck(path, () => realDisk.create(path));
   }
 
-  rename(from: string, to: string): Operation<void> {
-    return this.#checked(to, () => {
-      if (this.#contains(to)) this.#versions.set(to, [versionOf(to), versionOf(from)]);
+  rename(from: string, to: string): DiskOperation<void> {
+    return this.#withClaimCheck(to, () => {
+      if (this.#isInDataDirectory(to)) this.#versionsByPath.set(to, [versionOf(to), versionOf(from)]);
       return realDisk.rename(from, to);
     });
   }
 
-  remove(path: string): Operation<void> {
-    if (!this.#contains(path) || TEMPORARY.test(basename(path))) return realDisk.removeDirectory(path);
-    this.#versions.delete(path);
-    return this.#checked(path, () => {
+  remove(path: string): DiskOperation<void> {
+    if (!this.#isInDataDirectory(path) || TEMPORARY_FILE_PATTERN.test(basename(path)))
+      return realDisk.removeDirectory(path);
+    this.#versionsByPath.delete(path);
+    return this.#withClaimCheck(path, () => {
       const trash = this.#moveToTrash(path);
       const removal = realDisk.removeDirectory(trash);
       // Windows may keep a file while it is open. Its name is free already, and the next owner empties the trash.
       const unlessInTrash = (error: unknown): void => {
         if (trash === path || !isBusy(error)) throw error;
       };
-      const now = (): void => {
+      const runSync = (): void => {
         try {
-          removal.now();
+          removal.runSync();
         } catch (error) {
           unlessInTrash(error);
         }
       };
-      return { now, later: () => removal.later().catch(unlessInTrash) };
+      return { runSync, runAsync: () => removal.runAsync().catch(unlessInTrash) };
     });
   }
 
-  removeDirectory(path: string): Operation<void> {
+  removeDirectory(path: string): DiskOperation<void> {
     return this.remove(path);
   }
 
-  syncDirectory(path: string): Operation<void> {
+  syncDirectory(path: string): DiskOperation<void> {
     return realDisk.syncDirectory(path);
   }
 
@@ -110,12 +111,12 @@ export class OwnedDisk implements Disk {
     if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return trash;
     try {
       mkdirSync(trash);
-      this.#check();
-      realDisk.rename(path, join(trash, basename(path))).now();
+      this.#assertClaimHeld();
+      realDisk.rename(path, join(trash, basename(path))).runSync();
       return trash;
     } catch (error) {
-      realDisk.removeDirectory(trash).now();
-      this.#check();
+      realDisk.removeDirectory(trash).runSync();
+      this.#assertClaimHeld();
       // The disk is full, or a clean-up job has removed the empty directory. Deleting must still work.
       if (isDiskFull(error) || (error as NodeJS.ErrnoException).code === 'ENOENT') return path;
       throw error;
@@ -126,15 +127,15 @@ export class OwnedDisk implements Disk {
    * A write only counts if the claim still stands afterwards. A successor then evicts this process later, and reads the
    * file later still, so it sees the write.
    */
-  #guard(file: RealAppendableFile): AppendableFile {
+  #guardWrites(file: RealAppendableFile): AppendableFile {
     this.#openFiles.add(file);
     return {
       write: (bytes) => {
         if (!this.#claim.isLost()) file.write(bytes);
-        this.#check();
+        this.#assertClaimHeld();
       },
       truncate: (size) => {
-        this.#check();
+        this.#assertClaimHeld();
         file.truncate(size);
       },
       sync: () => file.sync(),
@@ -145,20 +146,20 @@ export class OwnedDisk implements Disk {
     };
   }
 
-  #checked<Result>(path: string, begin: () => Operation<Result>): Operation<Result> {
-    const checked = (): Operation<Result> => {
-      if (this.#contains(path)) this.#check();
+  #withClaimCheck<Result>(path: string, begin: () => DiskOperation<Result>): DiskOperation<Result> {
+    const checked = (): DiskOperation<Result> => {
+      if (this.#isInDataDirectory(path)) this.#assertClaimHeld();
       return begin();
     };
-    return { now: () => checked().now(), later: async () => checked().later() };
+    return { runSync: () => checked().runSync(), runAsync: async () => checked().runAsync() };
   }
 
   /** Ignores case, as Windows and macOS do. Elsewhere, that can only guard a path too many. */
-  #contains(path: string): boolean {
+  #isInDataDirectory(path: string): boolean {
     return (path + sep).toLowerCase().startsWith(join(this.#claim.directory, sep).toLowerCase());
   }
 
-  #check(): void {
+  #assertClaimHeld(): void {
     if (!this.#claim.isHeld()) throw new Error(describeEviction(this.#claim.directory));
   }
 }

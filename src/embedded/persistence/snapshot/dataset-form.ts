@@ -3,20 +3,20 @@ import type { WalkedKey } from '../../keyspace/key-walk.ts';
 import type { Crc64 } from '../../rdb/crc64.ts';
 
 /** An output format for the dataset. It buffers its output until `take` is called. */
-export interface DatasetForm extends ChunkSource {
+export interface DatasetEncoder extends ChunkSource {
   /** The checksum of the whole file, if the format has one. The caller must update it with each chunk, in order. */
-  readonly sum: Crc64 | undefined;
+  readonly checksum: Crc64 | undefined;
   /** Whether enough output is buffered for one chunk. */
   isFull(): boolean;
   /** Writes the header, which precedes all keys. */
   begin(): void;
   /** Writes one key of database `index` in a single step. */
-  key(index: number, found: WalkedKey): void;
+  writeKey(index: number, found: WalkedKey): void;
   /**
    * Starts writing a large value incrementally. Returns undefined, without writing anything, if the value doesn't
    * support that.
    */
-  large(index: number, found: WalkedKey): LargeValue | undefined;
+  beginLargeValue(index: number, found: WalkedKey): LargeValueWriter | undefined;
   /** Writes the trailer, which follows all keys. */
   end(): void;
 }
@@ -30,7 +30,7 @@ export interface ChunkSource {
 }
 
 /** A value that is too large to write in one step. The output reflects the value as it was when writing began. */
-export interface LargeValue extends ChunkSource {
+export interface LargeValueWriter extends ChunkSource {
   /** Writes about one chunk. Returns false when the value is complete. */
   step(): boolean;
   /** Releases the value. It must be called at the end, and may be called earlier to abort. */

@@ -6,9 +6,9 @@
 import type { Core } from '../../core/core.ts';
 import { KeyWalk, type WalkedKey } from '../../keyspace/key-walk.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
-import type { ChunkSource, DatasetForm, LargeValue } from './dataset-form.ts';
+import type { ChunkSource, DatasetEncoder, LargeValueWriter } from './dataset-form.ts';
 import { isLarge } from './large-rdb-value.ts';
-import { RdbForm } from './rdb-form.ts';
+import { RdbEncoder } from './rdb-form.ts';
 
 /** The largest chunk that `next` returns. */
 const MAX_CHUNK_BYTES = 256 * 1024;
@@ -20,39 +20,39 @@ export interface DatasetWriterOptions {
    */
   readonly atOnce?: boolean;
   /** The output format. By default, it is RDB. */
-  readonly form?: DatasetForm;
+  readonly form?: DatasetEncoder;
   /** The RDB version to write. By default, it is that of the server that the engine emulates. */
   readonly dialect?: RdbDialect;
 }
 
 export class DatasetWriter {
-  readonly #atOnce: boolean;
-  readonly #form: DatasetForm;
+  readonly #isSynchronous: boolean;
+  readonly #encoder: DatasetEncoder;
   readonly #walks: readonly KeyWalk[];
-  readonly #isFull = (): boolean => this.#form.isFull();
+  readonly #isFull = (): boolean => this.#encoder.isFull();
   /** Large values waiting to be written, because the walk has reached them or a command was about to change them. */
-  readonly #large: LargeValue[] = [];
+  readonly #queuedLargeValues: LargeValueWriter[] = [];
   /** The large value being written. Nothing else may be written until it is complete. */
-  #open: LargeValue | undefined;
+  #currentLargeValue: LargeValueWriter | undefined;
   /** The output that is ready. `#returnedBytes` is how much of it `next` has returned. */
-  #ready: Buffer | undefined;
+  #readyOutput: Buffer | undefined;
   #returnedBytes = 0;
-  #current = 0;
-  #isWritten = false;
+  #currentWalkIndex = 0;
+  #isFinished = false;
   /** The number of keys at the start. */
   readonly keyCount: number;
   keysWritten = 0;
 
   constructor(core: Core, { atOnce = false, dialect, form }: DatasetWriterOptions = {}) {
     core.replication.used?.settle();
-    this.#atOnce = atOnce;
-    this.#form = form ?? new RdbForm(core, { dialect });
+    this.#isSynchronous = atOnce;
+    this.#encoder = form ?? new RdbEncoder(core, { dialect });
     this.keyCount = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
-    this.#form.begin();
+    this.#encoder.begin();
     this.#walks = core.keyspace.databases
       .filter((db) => db.size > 0)
       .map((db) => {
-        const visit = (found: WalkedKey): void => this.#key(db.index, found);
+        const visit = (found: WalkedKey): void => this.#writeKey(db.index, found);
         // When everything is written synchronously, no command can run meanwhile, so the walk needn't be notified of
         // changes.
         return atOnce ? new KeyWalk(db, visit) : db.startWalk(visit);
@@ -61,54 +61,55 @@ export class DatasetWriter {
 
   /** Returns the next chunk, or undefined after the last one. The chunk is never overwritten. */
   next(): Buffer | undefined {
-    while (this.#ready === undefined) {
-      if (this.#isWritten) return undefined;
-      this.#write();
+    while (this.#readyOutput === undefined) {
+      if (this.#isFinished) return undefined;
+      this.#writeStep();
     }
-    const chunk = this.#ready.subarray(this.#returnedBytes, this.#returnedBytes + MAX_CHUNK_BYTES);
+    const chunk = this.#readyOutput.subarray(this.#returnedBytes, this.#returnedBytes + MAX_CHUNK_BYTES);
     this.#returnedBytes += chunk.length;
-    if (this.#returnedBytes === this.#ready.length) this.#ready = undefined;
-    if (!this.#isWritten) this.#form.sum?.update(chunk);
+    if (this.#returnedBytes === this.#readyOutput.length) this.#readyOutput = undefined;
+    if (!this.#isFinished) this.#encoder.checksum?.update(chunk);
     return chunk;
   }
 
   /** Stops tracking changes to the data. It must be called at the end, even after a failure. */
   end(): void {
-    this.#isWritten = true;
-    this.#open?.end();
-    for (const large of this.#large) large.end();
+    this.#isFinished = true;
+    this.#currentLargeValue?.end();
+    for (const large of this.#queuedLargeValues) large.end();
     for (const walk of this.#walks) walk.end();
   }
 
-  #write(): void {
-    const form = this.#form;
-    if (this.#open !== undefined) {
-      const open = this.#open;
-      if (!open.step()) this.#open = undefined;
-      this.#take(open);
-    } else if (this.#large.length > 0) {
-      this.#take(form);
-      this.#open = this.#large.shift();
-    } else if (this.#current < this.#walks.length) {
-      if (!(this.#walks[this.#current] as KeyWalk).step(this.#isFull)) this.#current++;
-      if (this.#isFull()) this.#take(form);
+  #writeStep(): void {
+    const form = this.#encoder;
+    if (this.#currentLargeValue !== undefined) {
+      const open = this.#currentLargeValue;
+      if (!open.step()) this.#currentLargeValue = undefined;
+      this.#takeOutput(open);
+    } else if (this.#queuedLargeValues.length > 0) {
+      this.#takeOutput(form);
+      this.#currentLargeValue = this.#queuedLargeValues.shift();
+    } else if (this.#currentWalkIndex < this.#walks.length) {
+      if (!(this.#walks[this.#currentWalkIndex] as KeyWalk).step(this.#isFull)) this.#currentWalkIndex++;
+      if (this.#isFull()) this.#takeOutput(form);
     } else {
       form.end();
-      this.#take(form);
-      this.#isWritten = true;
+      this.#takeOutput(form);
+      this.#isFinished = true;
     }
   }
 
-  #take(source: ChunkSource): void {
-    this.#ready = source.take();
+  #takeOutput(source: ChunkSource): void {
+    this.#readyOutput = source.take();
     this.#returnedBytes = 0;
   }
 
-  #key(index: number, found: WalkedKey): void {
+  #writeKey(index: number, found: WalkedKey): void {
     this.keysWritten++;
-    const large = !this.#atOnce && isLarge(found.value) ? this.#form.large(index, found) : undefined;
-    if (large === undefined) this.#form.key(index, found);
-    else this.#large.push(large);
+    const large =
+      !this.#isSynchronous && isLarge(found.value) ? this.#encoder.beginLargeValue(index, found) : undefined;
+    if (large === undefined) this.#encoder.writeKey(index, found);
+    else this.#queuedLargeValues.push(large);
   }
 }
 

@@ -3,10 +3,10 @@
  * commands keep modifying it while it is being written.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import type { GradualWalk } from '../../../base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
-import { typed } from '../../keyspace/typed-value.ts';
+import { asTypedValue } from '../../keyspace/typed-value.ts';
 import type { IdleAndFrequency } from '../../keyspace/usage/idle-and-frequency.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
@@ -14,12 +14,17 @@ import { textOf } from '../../keyspace/value/string.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
 import { ListpackWriter } from '../../rdb/packed/listpack-writer.ts';
-import { TYPE } from '../../rdb/rdb-format.ts';
+import { RDB_TYPE } from '../../rdb/rdb-format.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import type { VectorSet } from '../../vector/vector-set.ts';
 import { ValueWriter } from '../value/value-writer.ts';
-import { type TypedStream, typedStream, writeChunk, writeStreamMetadata } from '../value/write-stream.ts';
+import {
+  type StreamWithRdbType,
+  withRdbType,
+  writeChunk,
+  writeStreamMetadata,
+} from '../value/write-stream.ts';
 import { VectorSetWriter } from '../value/write-vectors.ts';
 
 /** A collection with at least this many elements counts as large. */
@@ -30,7 +35,7 @@ const LARGE_STRING_BYTES = 2 ** 20;
 const CHUNK_BYTES = 2 ** 17;
 
 /** An incremental walk over a value's contents. `end` releases the value, even before the walk is complete. */
-interface ContentWalk extends GradualWalk {
+interface ContentWalk extends IncrementalWalk {
   readonly end: () => void;
 }
 
@@ -39,10 +44,10 @@ export interface FileContext {
   readonly config: Config;
   readonly dialect: RdbDialect;
   /** The writer of the enclosing file. The large value gets a separate writer with the same settings. */
-  readonly like: RdbWriter;
+  readonly parentWriter: RdbWriter;
   /** Writes the opcode that selects the key's database. */
-  readonly select: (to: RdbWriter) => void;
-  readonly use: IdleAndFrequency | undefined;
+  readonly writeSelectDb: (to: RdbWriter) => void;
+  readonly accessData: IdleAndFrequency | undefined;
 }
 
 export class LargeRdbValue {
@@ -52,16 +57,16 @@ export class LargeRdbValue {
 
   /** Returns undefined if the value's encoding can only be written in one step. */
   static begin({ key, value, expiresAtMs }: WalkedKey, context: FileContext): LargeRdbValue | undefined {
-    const { config, dialect, like, select, use } = context;
-    const writer = like.sibling();
+    const { config, dialect, parentWriter, writeSelectDb, accessData } = context;
+    const writer = parentWriter.createSibling();
     const begin = (type: number, count?: number): void => {
-      select(writer);
-      new ValueWriter(writer, config, dialect).facts(expiresAtMs, use);
-      writer.byte(type);
+      writeSelectDb(writer);
+      new ValueWriter(writer, config, dialect).writeKeyMetadata(expiresAtMs, accessData);
+      writer.writeByte(type);
       writer.string(key);
-      if (count !== undefined) writer.length(count);
+      if (count !== undefined) writer.writeLength(count);
     };
-    const content = contentOf(value, { writer, begin, dialect });
+    const content = writeContent(value, { writer, begin, dialect });
     return content === undefined ? undefined : new LargeRdbValue(writer, content);
   }
 
@@ -86,32 +91,32 @@ export class LargeRdbValue {
 /** Whether a value is too large to write in one step. */
 export function isLarge(stored: Value): boolean {
   if (typeof stored !== 'object') return typeof stored === 'string' && stored.length >= LARGE_STRING_BYTES;
-  const value = typed(stored);
+  const value = asTypedValue(stored);
   if (value.type === 'string') return value.length >= LARGE_STRING_BYTES;
   return (value.type === 'list' ? value.length : value.size) >= LARGE_ELEMENT_COUNT;
 }
 
-type Begin = (type: number, count?: number) => void;
+type WriteValueHeader = (type: number, count?: number) => void;
 
 /**
  * Writes the value's type and length, and returns a walk over its contents. Returns undefined, without writing
  * anything, if it can't be walked.
  */
-function contentOf(
+function writeContent(
   stored: Value,
   {
     writer,
     begin,
     dialect,
-  }: { readonly writer: RdbWriter; readonly begin: Begin; readonly dialect: RdbDialect },
+  }: { readonly writer: RdbWriter; readonly begin: WriteValueHeader; readonly dialect: RdbDialect },
 ): ContentWalk | undefined {
-  if (typeof stored !== 'object') return stringContent(textOf(stored), writer, begin);
-  const value = typed(stored);
+  if (typeof stored !== 'object') return writeStringContent(textOf(stored), writer, begin);
+  const value = asTypedValue(stored);
   switch (value.type) {
     case 'string':
-      return stringContent(textOf(value), writer, begin);
+      return writeStringContent(textOf(value), writer, begin);
     case 'list':
-      begin(TYPE.list, value.length);
+      begin(RDB_TYPE.list, value.length);
       return withEnd(
         value.items.startWalk((element) => writer.string(element)),
         () => value.items.endWalk(),
@@ -119,12 +124,12 @@ function contentOf(
     case 'hash':
     case 'set':
     case 'zset':
-      return tableContent(value, writer, begin);
+      return writeTableContent(value, writer, begin);
     case 'stream':
-      return streamContent(typedStream(value, dialect), writer, begin);
+      return writeStreamContent(withRdbType(value, dialect), writer, begin);
     case 'vectorset':
-      begin(TYPE.module);
-      return vectorContent(value as VectorSet, writer);
+      begin(RDB_TYPE.module);
+      return writeVectorContent(value as VectorSet, writer);
     case 'ReJSON-RL':
       return undefined;
     default:
@@ -133,36 +138,36 @@ function contentOf(
 }
 
 /** Writes a clone of the vector set. Cloning a million elements takes a fraction of a second. */
-function vectorContent(value: VectorSet, writer: RdbWriter): ContentWalk {
+function writeVectorContent(value: VectorSet, writer: RdbWriter): ContentWalk {
   const elements = new VectorSetWriter(writer, value.clone());
   return {
     step: (isFull) => {
-      while (!isFull()) if (!elements.next()) return false;
+      while (!isFull()) if (!elements.writeNext()) return false;
       return true;
     },
     end: () => {},
   };
 }
 
-function tableContent(
+function writeTableContent(
   value: HashValue | SetValue | ZSetValue,
   writer: RdbWriter,
-  begin: Begin,
+  begin: WriteValueHeader,
 ): ContentWalk | undefined {
   const walk = startWalk(value, writer);
   if (walk === undefined) return undefined;
-  begin(TYPE_OF[value.type], value.size);
+  begin(RDB_TYPE_BY_NAME[value.type], value.size);
   return withEnd(walk, () => value.endWalk());
 }
 
-const TYPE_OF = { hash: TYPE.hash, set: TYPE.set, zset: TYPE.zset } as const;
+const RDB_TYPE_BY_NAME = { hash: RDB_TYPE.hash, set: RDB_TYPE.set, zset: RDB_TYPE.zset } as const;
 
-function startWalk(value: HashValue | SetValue | ZSetValue, writer: RdbWriter): GradualWalk | undefined {
+function startWalk(value: HashValue | SetValue | ZSetValue, writer: RdbWriter): IncrementalWalk | undefined {
   if (value instanceof SetValue) return value.startWalk((member) => writer.string(member));
   if (value instanceof ZSetValue)
     return value.startWalk((score, member) => {
       writer.string(member);
-      writer.double(score);
+      writer.writeDouble(score);
     });
   return value.startWalk((field, content) => {
     writer.string(field);
@@ -170,7 +175,7 @@ function startWalk(value: HashValue | SetValue | ZSetValue, writer: RdbWriter): 
   });
 }
 
-function withEnd(walk: GradualWalk, end: () => void): ContentWalk {
+function withEnd(walk: IncrementalWalk, end: () => void): ContentWalk {
   return { step: (isFull) => walk.step(isFull), end };
 }
 
@@ -178,8 +183,8 @@ function withEnd(walk: GradualWalk, end: () => void): ContentWalk {
  * Writes a long string in chunks. Strings are immutable, so no copy is needed. The string isn't compressed, because
  * compressing it would take as long as writing the rest of the file.
  */
-function stringContent(text: ByteString, writer: RdbWriter, begin: Begin): ContentWalk {
-  begin(TYPE.string, text.length);
+function writeStringContent(text: ByteString, writer: RdbWriter, begin: WriteValueHeader): ContentWalk {
+  begin(RDB_TYPE.string, text.length);
   let at = 0;
   return {
     step: (isFull) => {
@@ -192,12 +197,16 @@ function stringContent(text: ByteString, writer: RdbWriter, begin: Begin): Conte
 }
 
 /** Serialises the stream's counters and consumer groups now, and appends them after the entries. */
-function streamContent(stream: TypedStream, writer: RdbWriter, begin: Begin): ContentWalk {
+function writeStreamContent(
+  stream: StreamWithRdbType,
+  writer: RdbWriter,
+  begin: WriteValueHeader,
+): ContentWalk {
   const { log } = stream.stream;
   begin(stream.type, log.chunkCount);
   const chunks = log.freeze();
   const listpack = new ListpackWriter();
-  const rest = writer.sibling();
+  const rest = writer.createSibling();
   writeStreamMetadata(rest, stream);
   let at = 0;
   return {
@@ -208,7 +217,7 @@ function streamContent(stream: TypedStream, writer: RdbWriter, begin: Begin): Co
         chunk.isFrozen = false;
       }
       if (at < chunks.length) return true;
-      writer.raw(rest.view());
+      writer.writeRaw(rest.view());
       return false;
     },
     end: () => {

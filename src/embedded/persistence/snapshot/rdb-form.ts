@@ -9,7 +9,7 @@ import type { RdbDialect } from '../../rdb/rdb-version.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
 import { dialectOf } from '../value/rdb-version.ts';
 import { ValueWriter } from '../value/value-writer.ts';
-import type { DatasetForm, LargeValue } from './dataset-form.ts';
+import type { DatasetEncoder, LargeValueWriter } from './dataset-form.ts';
 import { LargeRdbValue } from './large-rdb-value.ts';
 
 /** The chunk size. Writing one chunk takes about a millisecond. */
@@ -21,14 +21,14 @@ const LARGE_VALUE_CHUNK_BYTES = 20 * 1024;
 const NO_DATABASE = -1;
 
 /** Returns an RDB file without keys, which contains only the function libraries or nothing at all. */
-export function writeWithoutKeys(core: Core, options: RdbFormOptions): Buffer {
-  const form = new RdbForm(core, options);
+export function writeWithoutKeys(core: Core, options: RdbEncoderOptions): Buffer {
+  const form = new RdbEncoder(core, options);
   form.begin();
   form.end();
   return form.take() as Buffer;
 }
 
-export interface RdbFormOptions {
+export interface RdbEncoderOptions {
   /** Whether the file is the base of an AOF. Default false. */
   readonly isAofBase?: boolean;
   /** Limits the contents. By default, the file contains the function libraries and all keys. */
@@ -37,30 +37,33 @@ export interface RdbFormOptions {
   readonly dialect?: RdbDialect | undefined;
 }
 
-export class RdbForm implements DatasetForm {
-  readonly sum: Crc64 | undefined;
+export class RdbEncoder implements DatasetEncoder {
+  readonly checksum: Crc64 | undefined;
   readonly #core: Core;
   readonly #isAofBase: boolean;
   readonly #dialect: RdbDialect;
-  readonly #contents: RdbFormOptions['contents'];
+  readonly #contents: RdbEncoderOptions['contents'];
   readonly #writesAccessData: boolean;
-  readonly #values: ValueWriter;
+  readonly #valueWriter: ValueWriter;
   /** The database that is currently selected in the output. */
   #database = NO_DATABASE;
 
-  constructor(core: Core, { isAofBase = false, contents, dialect = dialectOf(core) }: RdbFormOptions = {}) {
+  constructor(
+    core: Core,
+    { isAofBase = false, contents, dialect = dialectOf(core) }: RdbEncoderOptions = {},
+  ) {
     this.#core = core;
     this.#dialect = dialect;
     this.#contents = contents;
     this.#isAofBase = isAofBase;
-    this.sum = core.config.rdbchecksum ? new Crc64() : undefined;
+    this.checksum = core.config.rdbchecksum ? new Crc64() : undefined;
     this.#writesAccessData = /-l[rf]u$/.test(core.config['maxmemory-policy']);
     const writer = new RdbWriter({ compresses: core.config.rdbcompression });
-    this.#values = new ValueWriter(writer, core.config, dialect);
+    this.#valueWriter = new ValueWriter(writer, core.config, dialect);
   }
 
   isFull(): boolean {
-    return this.#values.writer.size >= CHUNK_BYTES;
+    return this.#valueWriter.writer.size >= CHUNK_BYTES;
   }
 
   /**
@@ -68,22 +71,22 @@ export class RdbForm implements DatasetForm {
    * another database may be written between two chunks.
    */
   take(): Buffer | undefined {
-    const { writer } = this.#values;
+    const { writer } = this.#valueWriter;
     this.#database = NO_DATABASE;
     return writer.size === 0 ? undefined : writer.take();
   }
 
   begin(): void {
-    const { writer } = this.#values;
+    const { writer } = this.#valueWriter;
     const core = this.#core;
     const aux = (name: string, value: number | string): void => {
-      writer.byte(OPCODE.aux);
+      writer.writeByte(OPCODE.aux);
       writer.string(bytes(name));
       writer.string(bytes(String(value)));
     };
-    const { word, version, versionWithExpiry } = this.#dialect;
+    const { magicWord, version, versionWithExpiry } = this.#dialect;
     const digits = String(core.fieldExpiry.isUsed ? versionWithExpiry : version);
-    writer.raw(Buffer.from(word + digits.padStart(MAGIC_LENGTH - word.length, '0')));
+    writer.writeRaw(Buffer.from(magicWord + digits.padStart(MAGIC_LENGTH - magicWord.length, '0')));
     aux(`${core.compat.product}-ver`, core.compat.version);
     aux('redis-bits', 64);
     aux('ctime', Math.floor(core.world.nowMs() / 1000));
@@ -98,33 +101,33 @@ export class RdbForm implements DatasetForm {
     aux('aof-base', this.#isAofBase ? 1 : 0);
     if (this.#contents === 'nothing') return;
     for (const { source } of core.scripts.used?.functions.libraries() ?? []) {
-      writer.byte(OPCODE.function);
+      writer.writeByte(OPCODE.function);
       writer.string(source);
     }
     if (this.#contents === 'functions') return;
     for (const db of core.keyspace.databases) {
       if (db.size === 0) continue;
-      select(writer, db.index);
-      writer.byte(OPCODE.databaseSize);
-      writer.length(db.size);
-      writer.length(db.volatileSize);
+      writeSelectDb(writer, db.index);
+      writer.writeByte(OPCODE.databaseSize);
+      writer.writeLength(db.size);
+      writer.writeLength(db.volatileSize);
     }
   }
 
-  key(index: number, { key, value, expiresAtMs, mark }: WalkedKey): void {
-    const { writer } = this.#values;
-    if (this.#database !== index) select(writer, index);
+  writeKey(index: number, { key, value, expiresAtMs, mark }: WalkedKey): void {
+    const { writer } = this.#valueWriter;
+    if (this.#database !== index) writeSelectDb(writer, index);
     this.#database = index;
-    this.#values.entry(key, value, expiresAtMs, this.#accessDataOf(mark));
+    this.#valueWriter.writeEntry(key, value, expiresAtMs, this.#accessDataOf(mark));
   }
 
-  large(index: number, found: WalkedKey): LargeValue | undefined {
+  beginLargeValue(index: number, found: WalkedKey): LargeValueWriter | undefined {
     const large = LargeRdbValue.begin(found, {
       config: this.#core.config,
       dialect: this.#dialect,
-      like: this.#values.writer,
-      select: (writer) => select(writer, index),
-      use: this.#accessDataOf(found.mark),
+      parentWriter: this.#valueWriter.writer,
+      writeSelectDb: (writer) => writeSelectDb(writer, index),
+      accessData: this.#accessDataOf(found.mark),
     });
     if (large === undefined) return undefined;
     const { writer } = large;
@@ -136,10 +139,10 @@ export class RdbForm implements DatasetForm {
   }
 
   end(): void {
-    const { writer } = this.#values;
-    writer.byte(OPCODE.end);
-    const sum = this.sum?.update(writer.view()).digest();
-    writer.raw(sum ?? new Uint8Array(8));
+    const { writer } = this.#valueWriter;
+    writer.writeByte(OPCODE.end);
+    const sum = this.checksum?.update(writer.view()).digest();
+    writer.writeRaw(sum ?? new Uint8Array(8));
   }
 
   #accessDataOf(mark: number): IdleAndFrequency | undefined {
@@ -147,7 +150,7 @@ export class RdbForm implements DatasetForm {
   }
 }
 
-function select(writer: RdbWriter, index: number): void {
-  writer.byte(OPCODE.database);
-  writer.length(index);
+function writeSelectDb(writer: RdbWriter, index: number): void {
+  writer.writeByte(OPCODE.database);
+  writer.writeLength(index);
 }

@@ -3,7 +3,7 @@ import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import type { Disk } from '../disk/disk.ts';
-import { runLater, runNow } from '../disk/operation.ts';
+import { runProcedureAsync, runProcedureSync } from '../disk/operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import { DatasetWriter, type DatasetWriterOptions } from './dataset-writer.ts';
 
@@ -12,8 +12,8 @@ export interface RunningSnapshot {
   readonly writer: DatasetWriter;
   readonly startedAtMs: number;
   /** The number of unsaved changes when the snapshot began. */
-  readonly changes: number;
-  over: Promise<boolean>;
+  readonly unsavedChangeCount: number;
+  done: Promise<boolean>;
   isAborted: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface SnapshotWriterOptions {
   readonly disk: Disk;
   readonly log: (message: string, level?: LogLevel) => void;
   /** Whether a path is the engine's own snapshot file. Writing any other file doesn't mark changes as saved. */
-  readonly isOwn: (path: string) => boolean;
+  readonly isOwnSnapshotPath: (path: string) => boolean;
   /** Called when a snapshot has succeeded or failed. */
   readonly ended: () => void;
 }
@@ -29,30 +29,30 @@ export interface SnapshotWriterOptions {
 export class SnapshotWriter {
   readonly #core: Core;
   readonly #options: SnapshotWriterOptions;
-  running: RunningSnapshot | undefined;
-  lastSaveMs: number;
-  lastTryMs = 0;
+  runningSnapshot: RunningSnapshot | undefined;
+  lastSaveAtMs: number;
+  lastAttemptAtMs = 0;
   hasFailed = false;
   /** The error of the last failed snapshot. */
-  failure: unknown;
-  #lastSeconds = -1;
-  #saves = 0;
+  lastError: unknown;
+  #lastSaveDurationSeconds = -1;
+  #saveCount = 0;
 
   constructor(core: Core, options: SnapshotWriterOptions) {
     this.#core = core;
     this.#options = options;
-    this.lastSaveMs = core.identity.startedAtMs;
+    this.lastSaveAtMs = core.identity.startedAtMs;
   }
 
   /** Writes the engine's snapshot file synchronously. Returns false on failure. */
-  saveNow(path: string): boolean {
+  saveSync(path: string): boolean {
     const writer = new DatasetWriter(this.#core, { atOnce: true });
     try {
-      runNow(saveFile(writer, this.#target(path)));
-      this.#saved(this.#core.stats.unsavedChanges);
+      runProcedureSync(saveFile(writer, this.#saveTargetFor(path)));
+      this.#recordSave(this.#core.stats.unsavedChanges);
       return true;
     } catch (error) {
-      this.failure = error;
+      this.lastError = error;
       this.#options.log(`Error trying to save the DB: ${(error as Error).message}`, 'warning');
       return false;
     } finally {
@@ -61,16 +61,16 @@ export class SnapshotWriter {
   }
 
   /** Starts writing a snapshot to any path in the background. */
-  start(path: string): RunningSnapshot {
-    this.lastTryMs = this.#core.world.nowMs();
-    const running = this.begin();
+  saveInBackground(path: string): RunningSnapshot {
+    this.lastAttemptAtMs = this.#core.world.nowMs();
+    const running = this.beginSnapshot();
     const chunks = {
       next: () => {
         if (running.isAborted) throw new Error('the snapshot was aborted');
         return running.writer.next();
       },
     };
-    running.over = runLater(saveFile(chunks, this.#target(path))).then(
+    running.done = runProcedureAsync(saveFile(chunks, this.#saveTargetFor(path))).then(
       () => this.#finish(running, path),
       (error: unknown) => this.#fail(running, error),
     );
@@ -78,78 +78,80 @@ export class SnapshotWriter {
   }
 
   /**
-   * Starts a snapshot of the current data, whose chunks the caller writes itself. The caller must call `leave` at the
+   * Starts a snapshot of the current data, whose chunks the caller writes itself. The caller must call `endSnapshot` at the
    * end.
    */
-  begin(options?: DatasetWriterOptions): RunningSnapshot {
-    return (this.running = {
+  beginSnapshot(options?: DatasetWriterOptions): RunningSnapshot {
+    return (this.runningSnapshot = {
       writer: new DatasetWriter(this.#core, options),
       startedAtMs: this.#core.world.nowMs(),
-      changes: this.#core.stats.unsavedChanges,
+      unsavedChangeCount: this.#core.stats.unsavedChanges,
       isAborted: false,
-      over: Promise.resolve(false),
+      done: Promise.resolve(false),
     });
   }
 
-  leave(running: RunningSnapshot): void {
+  endSnapshot(running: RunningSnapshot): void {
     running.writer.end();
-    this.#lastSeconds = Math.floor((this.#core.world.nowMs() - running.startedAtMs) / 1000);
-    if (this.running === running) this.running = undefined;
+    this.#lastSaveDurationSeconds = Math.floor((this.#core.world.nowMs() - running.startedAtMs) / 1000);
+    if (this.runningSnapshot === running) this.runningSnapshot = undefined;
     this.#core.cron.isAsleep = true;
   }
 
   /** Aborts the running snapshot. Its temporary file is removed asynchronously. */
   abort(): void {
-    if (this.running === undefined) return;
-    this.running.isAborted = true;
-    this.running.writer.end();
-    this.running = undefined;
+    if (this.runningSnapshot === undefined) return;
+    this.runningSnapshot.isAborted = true;
+    this.runningSnapshot.writer.end();
+    this.runningSnapshot = undefined;
   }
 
-  facts(): PersistenceInfo {
-    const { running } = this;
+  infoFields(): PersistenceInfo {
+    const { runningSnapshot } = this;
     const { world, stats } = this.#core;
-    const { keysWritten, keyCount } = running?.writer ?? { keysWritten: 0, keyCount: 0 };
+    const { keysWritten, keyCount } = runningSnapshot?.writer ?? { keysWritten: 0, keyCount: 0 };
     return {
       current_fork_perc: (keyCount === 0 ? 0 : (100 * keysWritten) / keyCount).toFixed(2),
       current_save_keys_processed: keysWritten,
       current_save_keys_total: keyCount,
       rdb_changes_since_last_save: stats.unsavedChanges,
-      rdb_bgsave_in_progress: running === undefined ? 0 : 1,
-      rdb_last_save_time: Math.floor(this.lastSaveMs / 1000),
+      rdb_bgsave_in_progress: runningSnapshot === undefined ? 0 : 1,
+      rdb_last_save_time: Math.floor(this.lastSaveAtMs / 1000),
       rdb_last_bgsave_status: this.hasFailed ? 'err' : 'ok',
-      rdb_last_bgsave_time_sec: this.#lastSeconds,
-      rdb_current_bgsave_time_sec: running ? Math.floor((world.nowMs() - running.startedAtMs) / 1000) : -1,
-      rdb_saves: this.#saves,
+      rdb_last_bgsave_time_sec: this.#lastSaveDurationSeconds,
+      rdb_current_bgsave_time_sec: runningSnapshot
+        ? Math.floor((world.nowMs() - runningSnapshot.startedAtMs) / 1000)
+        : -1,
+      rdb_saves: this.#saveCount,
     };
   }
 
-  #target(path: string) {
-    return { disk: this.#options.disk, path, name: this.#core.world.randomName(4) };
+  #saveTargetFor(path: string) {
+    return { disk: this.#options.disk, path, tempFileId: this.#core.world.randomName(4) };
   }
 
   #finish(running: RunningSnapshot, path: string): boolean {
-    this.leave(running);
-    if (this.#options.isOwn(path)) this.#saved(running.changes);
+    this.endSnapshot(running);
+    if (this.#options.isOwnSnapshotPath(path)) this.#recordSave(running.unsavedChangeCount);
     this.#options.log('Background saving terminated with success');
     return true;
   }
 
   #fail(running: RunningSnapshot, error: unknown): boolean {
-    this.leave(running);
+    this.endSnapshot(running);
     if (running.isAborted) return false;
-    this.failure = error;
+    this.lastError = error;
     this.hasFailed = true;
     this.#options.ended();
     this.#options.log(`Background saving error: ${(error as Error).message}`, 'warning');
     return false;
   }
 
-  #saved(changes: number): void {
+  #recordSave(changes: number): void {
     this.#core.stats.unsavedChanges -= changes;
-    this.lastSaveMs = this.#core.world.nowMs();
+    this.lastSaveAtMs = this.#core.world.nowMs();
     this.hasFailed = false;
     this.#options.ended();
-    this.#saves++;
+    this.#saveCount++;
   }
 }

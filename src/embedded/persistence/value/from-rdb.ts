@@ -15,9 +15,9 @@ import type { Value } from '../../keyspace/value/value.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
 import type { RdbHash, RdbSet, RdbValue, RdbZSet } from '../../rdb/value/rdb-value.ts';
 import { jsonFromRdb } from './json-value.ts';
-import { streamOf } from './stream-from-rdb.ts';
+import { streamFromRdb } from './stream-from-rdb.ts';
 import type { ValueResult } from './value-result.ts';
-import { vectorSetOf } from './vectors-from-rdb.ts';
+import { vectorSetFromRdb } from './vectors-from-rdb.ts';
 
 /** The engine state that is needed to build values. */
 export interface ValueContext {
@@ -27,7 +27,7 @@ export interface ValueContext {
   nowMs(): number;
 }
 
-export function valueFrom(rdb: Exclude<RdbValue, ByteString>, context: ValueContext): ValueResult {
+export function valueFromRdb(rdb: Exclude<RdbValue, ByteString>, context: ValueContext): ValueResult {
   switch (rdb.kind) {
     case 'list':
       return rdb.elements.length === 0 ? 'empty' : { value: ListValue.from(rdb.elements) };
@@ -37,18 +37,18 @@ export function valueFrom(rdb: Exclude<RdbValue, ByteString>, context: ValueCont
     case 'set':
       return rdb.members.length === 0
         ? 'empty'
-        : valueOrDuplicateError(setOf(rdb, context.config), 'a set has a member twice');
+        : valueOrDuplicateError(setFromRdb(rdb, context.config), 'a set has a member twice');
     case 'zset':
       if (rdb.members.length === 0) return 'empty';
-      return valueOrDuplicateError(zsetOf(rdb, context.config), 'a sorted set has a member twice');
+      return valueOrDuplicateError(zsetFromRdb(rdb, context.config), 'a sorted set has a member twice');
     case 'hash':
-      return hashOf(rdb, context);
+      return hashFromRdb(rdb, context);
     case 'stream':
-      return streamOf(rdb, context.config);
+      return streamFromRdb(rdb, context.config);
     case 'json':
       return jsonFromRdb(rdb);
     case 'vectorset':
-      return vectorSetOf(rdb, context.stats.moduleValues++);
+      return vectorSetFromRdb(rdb, context.stats.moduleValues++);
   }
 }
 
@@ -57,7 +57,7 @@ function valueOrDuplicateError(value: Value | undefined, problem: string): Value
 }
 
 /** A small set of integers becomes an intset, unless it was stored as a listpack. */
-function setOf({ members, isPacked }: RdbSet, config: Config): SetValue | undefined {
+function setFromRdb({ members, isPacked }: RdbSet, config: Config): SetValue | undefined {
   const maxListed = config['set-max-listpack-entries'];
   if (isPacked) return SetValue.fromMembers(members, members.length <= maxListed ? 'listpack' : 'hashtable');
   const areFew = members.length <= config['set-max-intset-entries'];
@@ -68,7 +68,7 @@ function setOf({ members, isPacked }: RdbSet, config: Config): SetValue | undefi
   return set;
 }
 
-function zsetOf({ members, scores, isPacked }: RdbZSet, config: Config): ZSetValue | undefined {
+function zsetFromRdb({ members, scores, isPacked }: RdbZSet, config: Config): ZSetValue | undefined {
   const isListpack =
     members.length <= config['zset-max-listpack-entries'] &&
     (isPacked || members.every((member) => member.length <= config['zset-max-listpack-value']));
@@ -76,7 +76,7 @@ function zsetOf({ members, scores, isPacked }: RdbZSet, config: Config): ZSetVal
   return ZSetValue.fromEntries(sorted.scores, sorted.members, isListpack);
 }
 
-interface Entries {
+interface ScoredMembers {
   readonly members: readonly ByteString[];
   readonly scores: readonly number[];
 }
@@ -85,7 +85,7 @@ interface Entries {
  * Returns the entries in ascending order. Files normally store them ascending or descending, so sorting is only a
  * fallback.
  */
-function sortEntries(members: readonly ByteString[], scores: readonly number[]): Entries {
+function sortEntries(members: readonly ByteString[], scores: readonly number[]): ScoredMembers {
   if (isAscending(members, scores)) return { members, scores };
   const reversed = { members: members.toReversed(), scores: scores.toReversed() };
   if (isAscending(reversed.members, reversed.scores)) return reversed;
@@ -103,13 +103,13 @@ function isAscending(members: readonly ByteString[], scores: readonly number[]):
   return true;
 }
 
-function compareEntries({ members, scores }: Entries, a: number, b: number): number {
+function compareEntries({ members, scores }: ScoredMembers, a: number, b: number): number {
   const difference = (scores[a] as number) - (scores[b] as number);
   if (difference !== 0 && !Number.isNaN(difference)) return difference;
   return (members[a] as ByteString) < (members[b] as ByteString) ? -1 : 1;
 }
 
-function hashOf(rdb: RdbHash, context: ValueContext): ValueResult {
+function hashFromRdb(rdb: RdbHash, context: ValueContext): ValueResult {
   const pairs = livePairs(rdb, context.nowMs());
   if (pairs.length === 0) return 'empty';
   const limit = context.config['hash-max-listpack-value'];

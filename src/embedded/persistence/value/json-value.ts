@@ -8,8 +8,8 @@ import { MAX_DOCUMENT_DEPTH } from '../../json/value/limit.ts';
 import { parseJson } from '../../json/value/parse.ts';
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import type { RdbJson } from '../../rdb/value/rdb-value.ts';
-import { JSON_MODULE } from '../../rdb/value/read-json.ts';
-import { ITEM } from '../../rdb/value/vector-format.ts';
+import { JSON_MODULE_ID } from '../../rdb/value/read-json.ts';
+import { ITEM_TAG } from '../../rdb/value/vector-format.ts';
 import type { ValueResult } from './value-result.ts';
 
 export function jsonFromRdb({ encoding, content }: RdbJson): ValueResult {
@@ -24,8 +24,8 @@ export function jsonFromRdb({ encoding, content }: RdbJson): ValueResult {
 }
 
 export function writeJson(writer: RdbWriter, { root }: JsonDocument): void {
-  writer.uint64(JSON_MODULE);
-  writer.byte(ITEM.string);
+  writer.writeUint64(JSON_MODULE_ID);
+  writer.writeByte(ITEM_TAG.string);
   writer.string(formatJson(root));
-  writer.byte(ITEM.end);
+  writer.writeByte(ITEM_TAG.end);
 }

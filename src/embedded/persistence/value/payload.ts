@@ -3,12 +3,17 @@
 import type { Core } from '../../core/core.ts';
 import type { Serializer } from '../../core/port/serializer.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
-import { FOOTER_LENGTH, type OpenPayload, openPayload, sealPayload } from '../../rdb/dump-payload.ts';
-import { RdbDamage } from '../../rdb/rdb-damage.ts';
+import {
+  appendPayloadFooter,
+  FOOTER_LENGTH,
+  type VerifiedPayload,
+  verifyPayload,
+} from '../../rdb/dump-payload.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
 import { RdbReader } from '../../rdb/rdb-reader.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
 import { readValue, SkippedValue } from '../../rdb/value/read-value.ts';
-import { valueFrom } from './from-rdb.ts';
+import { valueFromRdb } from './from-rdb.ts';
 import { dialectOf } from './rdb-version.ts';
 import { ValueWriter } from './value-writer.ts';
 
@@ -27,25 +32,25 @@ export function createSerializer(core: Core): Serializer {
   return {
     dump(value) {
       const values = writerFor(core.config.rdbcompression);
-      values.typed(value);
-      return sealPayload(values.writer.view(), dialectOf(core));
+      values.writeTypeAndValue(value);
+      return appendPayloadFooter(values.writer.view(), dialectOf(core));
     },
     restore(payload) {
-      const opened = openPayload(payload, dialectOf(core));
+      const opened = verifyPayload(payload, dialectOf(core));
       if (opened === undefined) return 'sealed badly';
       try {
         return readPayload(core, opened);
       } catch (error) {
-        if (!(error instanceof RdbDamage)) throw error;
+        if (!(error instanceof RdbCorruptionError)) throw error;
         return 'damaged';
       }
     },
   };
 }
 
-function readPayload(core: Core, { content, isValkey }: OpenPayload): ReturnType<Serializer['restore']> {
+function readPayload(core: Core, { content, isValkey }: VerifiedPayload): ReturnType<Serializer['restore']> {
   const reader = new RdbReader(content.subarray(0, content.length - FOOTER_LENGTH));
-  const type = reader.byte();
+  const type = reader.readByte();
   const read = readValue(reader, type, { isValkey, templates: new Map() });
   if (read instanceof SkippedValue) return 'damaged';
   if (typeof read === 'string') return { value: read };
@@ -53,7 +58,7 @@ function readPayload(core: Core, { content, isValkey }: OpenPayload): ReturnType
   const { fieldNames } = keyspace;
   // The AOF and the master delete expired hash fields with commands of their own, and may extend their TTLs first.
   const nowMs = (): number => (keyspace.expiredKeys === 'kept' ? 0 : keyspace.nowMs());
-  const made = valueFrom(read, { config, stats, fieldNames, nowMs });
+  const made = valueFromRdb(read, { config, stats, fieldNames, nowMs });
   if (made === 'empty' || 'problem' in made) return 'damaged';
   const { value } = made;
   if (read.kind !== 'hash' || read.fieldExpiresAtMs === undefined || !(value instanceof HashValue))

@@ -24,8 +24,8 @@ export function dialectOf({ compat }: Core): RdbDialect {
 }
 
 /** Chooses the RDB version for a replica. Valkey replicas report their version, but Redis replicas don't. */
-export function dialectFor(core: Core, valkeyVersion: number | undefined): RdbDialect {
+export function dialectForReplica(core: Core, valkeyVersion: number | undefined): RdbDialect {
   if (valkeyVersion !== undefined) return valkeyVersion < 9 ? VALKEY_8 : VALKEY_9;
   const own = dialectOf(core);
-  return own.word === 'REDIS' ? own : VALKEY_8;
+  return own.magicWord === 'REDIS' ? own : VALKEY_8;
 }

@@ -9,22 +9,22 @@ import type { RdbGroup, RdbProducers, RdbStream } from '../../rdb/value/rdb-valu
 import type { ValueResult } from './value-result.ts';
 
 /** redis-server's value for a consumer group whose `entries-read` is unknown. */
-const UNKNOWN = 2n ** 64n - 1n;
+const UNKNOWN_ENTRIES_READ = 2n ** 64n - 1n;
 
-export function streamOf(rdb: RdbStream, config: Config): ValueResult {
+export function streamFromRdb(rdb: RdbStream, config: Config): ValueResult {
   const chunks = rdb.nodes.map((decode, index) => {
     const chunk = StreamChunk.from(decode());
     if (index < rdb.nodes.length - 1) chunk.pack();
     return chunk;
   });
   if (!isAscending(chunks)) return { problem: 'the entries of a stream are not in order' };
-  const stream = Stream.under(config, chunks);
+  const stream = Stream.withConfig(config, chunks);
   stream.lastId = rdb.lastId;
   stream.maxDeletedId = rdb.counters?.maxDeletedId ?? MIN_STREAM_ID;
   stream.entriesAdded = rdb.counters?.entriesAdded ?? stream.size;
   for (const group of rdb.groups) {
     if (stream.group(group.name) !== undefined) return { problem: 'a stream has a group twice' };
-    const built = groupOf(group, stream);
+    const built = groupFromRdb(group, stream);
     if (built === undefined) return { problem: 'a group has a consumer twice' };
     stream.addGroup(built);
   }
@@ -34,7 +34,7 @@ export function streamOf(rdb: RdbStream, config: Config): ValueResult {
 
 function restoreProducers({ producers }: Stream, { messages, ...settings }: RdbProducers): void {
   Object.assign(producers, settings);
-  for (const [producer, name, entry] of messages) producers.remember(producer, name, entry);
+  for (const [producer, name, entry] of messages) producers.recordMessage(producer, name, entry);
 }
 
 function isAscending(chunks: readonly StreamChunk[]): boolean {
@@ -47,12 +47,12 @@ function isAscending(chunks: readonly StreamChunk[]): boolean {
   return true;
 }
 
-function groupOf(
+function groupFromRdb(
   { name, lastId, entriesRead, consumers, released }: RdbGroup,
   stream: Stream,
 ): ConsumerGroup | undefined {
-  const read = entriesRead === undefined ? stream.positionOf(lastId) : entriesRead;
-  const group = new ConsumerGroup(name, lastId, read === UNKNOWN ? undefined : read);
+  const read = entriesRead === undefined ? stream.entriesAddedUpTo(lastId) : entriesRead;
+  const group = new ConsumerGroup(name, lastId, read === UNKNOWN_ENTRIES_READ ? undefined : read);
   for (const { name: consumerName, seenAtMs, activeAtMs, pending } of consumers) {
     if (group.consumers.get(consumerName) !== undefined) return undefined;
     const consumer = group.addConsumer(consumerName, seenAtMs);

@@ -1,34 +1,39 @@
 /** Builds a vector set from its parsed RDB form. Links that aren't mutual are dropped. */
 
 import type { RdbVectorSet } from '../../rdb/value/rdb-value.ts';
-import { type Precision, rowBytes } from '../../vector/search/rows.ts';
+import { type Quantization, rowBytes } from '../../vector/search/rows.ts';
 import { VectorSet } from '../../vector/vector-set.ts';
 import type { ValueResult } from './value-result.ts';
 
 /** Sanity limits. No server writes larger values, and accepting them would allocate too much memory. */
 const MAX_LINKS = 4096;
-const MAX_HEIGHT = 64;
+const MAX_HNSW_LAYERS = 64;
 
 /** Builds the vector set, or reports why its data is invalid. `id` is the new set's unique number within its engine. */
-export function vectorSetOf(rdb: RdbVectorSet, id: number): ValueResult {
+export function vectorSetFromRdb(rdb: RdbVectorSet, id: number): ValueResult {
   const problem = findProblem(rdb);
   if (problem !== undefined) return { problem };
   if (rdb.elements.length === 0) return 'empty';
   try {
-    return makeSet(rdb, id);
+    return buildVectorSet(rdb, id);
   } catch (error) {
     if (error instanceof RangeError) return { problem: 'there is not enough memory for a vector set' };
     throw error;
   }
 }
 
-function makeSet(rdb: RdbVectorSet, id: number): ValueResult {
-  const { dimension, precision, links, projection, elements } = rdb;
-  const form = { dimension, precision, links, projection: projection && projectionOf(projection) };
+function buildVectorSet(rdb: RdbVectorSet, id: number): ValueResult {
+  const { dimension, precision, linksPerElement: links, projection, elements } = rdb;
+  const form = {
+    dimension,
+    quantization: precision,
+    links,
+    projection: projection && projectionFromRdb(projection),
+  };
   const set = new VectorSet(form, id);
   const indexes = new Map<number, number>();
   for (const each of elements.toReversed()) {
-    if (set.find(each.element) >= 0) return { problem: 'a vector set has an element twice' };
+    if (set.indexOf(each.element) >= 0) return { problem: 'a vector set has an element twice' };
     if (indexes.has(each.number)) return { problem: 'a vector set has two elements with the same ID' };
     indexes.set(each.number, set.size);
     set.restore({ ...each, raw: each.vector }, each.links.length);
@@ -41,28 +46,28 @@ function makeSet(rdb: RdbVectorSet, id: number): ValueResult {
       others.delete(index);
       graph.layers[level]?.setLinks(index, [...others]);
     }
-  graph.complete();
+  graph.finishLoading();
   return { value: set };
 }
 
 function findProblem({
   dimension,
   precision,
-  links,
+  linksPerElement,
   projection,
   elements,
 }: RdbVectorSet): string | undefined {
   if (dimension === 0) return 'a vector set has no dimensions';
-  if (links < 2 || links > MAX_LINKS) return 'a vector set has the wrong number of links';
+  if (linksPerElement < 2 || linksPerElement > MAX_LINKS) return 'a vector set has the wrong number of links';
   if (projection !== undefined && projection.matrix.length !== projection.inputs * dimension * 4)
     return 'the projection of a vector set has the wrong size';
-  const bytes = rowBytes(precision satisfies Precision, dimension);
+  const bytes = rowBytes(precision satisfies Quantization, dimension);
   if (elements.some(({ vector }) => vector.length !== bytes)) return 'a vector has the wrong size';
-  if (elements.some((each) => each.links.length === 0 || each.links.length > MAX_HEIGHT))
+  if (elements.some((each) => each.links.length === 0 || each.links.length > MAX_HNSW_LAYERS))
     return 'an element of a vector set has the wrong number of layers';
   return undefined;
 }
 
-function projectionOf({ inputs, matrix }: { readonly inputs: number; readonly matrix: Buffer }) {
-  return { inputs, matrix: new Float32Array(Uint8Array.from(matrix).buffer) };
+function projectionFromRdb({ inputs, matrix }: { readonly inputs: number; readonly matrix: Buffer }) {
+  return { inputDimension: inputs, matrix: new Float32Array(Uint8Array.from(matrix).buffer) };
 }

@@ -4,69 +4,75 @@
  */
 
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
-import { FLAG, ITEM, LINKS_UNIT, PRECISION, VECTOR_MODULE } from '../../rdb/value/vector-format.ts';
+import {
+  FLAG,
+  ITEM_TAG,
+  LINKS_MULTIPLIER,
+  PRECISION_CODE,
+  VECTOR_MODULE_ID,
+} from '../../rdb/value/vector-format.ts';
 import type { VectorSet } from '../../vector/vector-set.ts';
 
 export class VectorSetWriter {
   readonly #writer: RdbWriter;
   readonly #set: VectorSet;
   /** The positions of the elements still to be written. They are written newest first, as redis-server does. */
-  readonly #indexes: number[];
+  readonly #remainingIndexes: number[];
 
   /** Writes the header, which precedes the elements. */
   constructor(writer: RdbWriter, set: VectorSet) {
     this.#writer = writer;
     this.#set = set;
-    this.#indexes = set.indexesByAge();
-    const { dimension, precision, links, projection } = set.form;
-    writer.uint64(VECTOR_MODULE);
-    this.#unsigned(dimension);
-    this.#unsigned(set.size);
-    this.#unsigned(links * LINKS_UNIT + PRECISION[precision]);
+    this.#remainingIndexes = set.indexesByAge();
+    const { dimension, quantization, links, projection } = set.settings;
+    writer.writeUint64(VECTOR_MODULE_ID);
+    this.#writeUnsigned(dimension);
+    this.#writeUnsigned(set.size);
+    this.#writeUnsigned(links * LINKS_MULTIPLIER + PRECISION_CODE[quantization]);
     const hasAttributes = set.attributeCount > 0;
-    this.#unsigned((projection ? FLAG.projection : 0) | (hasAttributes ? FLAG.attributes : 0));
+    this.#writeUnsigned((projection ? FLAG.projection : 0) | (hasAttributes ? FLAG.attributes : 0));
     if (projection === undefined) return;
-    this.#unsigned(projection.inputs);
-    writer.byte(ITEM.string);
-    writer.binary(new Uint8Array(projection.matrix.buffer));
+    this.#writeUnsigned(projection.inputDimension);
+    writer.writeByte(ITEM_TAG.string);
+    writer.writeBufferAsString(new Uint8Array(projection.matrix.buffer));
   }
 
   /** Writes the next element. After the last one, it writes the end marker and returns false. */
-  next(): boolean {
-    const index = this.#indexes.pop();
-    if (index === undefined) this.#writer.byte(ITEM.end);
-    else this.#element(index);
+  writeNext(): boolean {
+    const index = this.#remainingIndexes.pop();
+    if (index === undefined) this.#writer.writeByte(ITEM_TAG.end);
+    else this.#writeElement(index);
     return index !== undefined;
   }
 
-  #element(index: number): void {
+  #writeElement(index: number): void {
     const writer = this.#writer;
     const set = this.#set;
-    const { element, attributes, raw, range, length, number } = set.at(index);
-    writer.byte(ITEM.string);
+    const { element, attributes, raw, range, length, number } = set.storedElementAt(index);
+    writer.writeByte(ITEM_TAG.string);
     writer.string(element);
     if (set.attributeCount > 0) {
-      writer.byte(ITEM.string);
+      writer.writeByte(ITEM_TAG.string);
       writer.string(attributes);
     }
-    writer.byte(ITEM.string);
-    writer.binary(raw);
+    writer.writeByte(ITEM_TAG.string);
+    writer.writeBufferAsString(raw);
     const layers = set.graph.layers.filter((layer) => layer.has(index));
     const links = layers.map((layer) => [...layer.linksOf(index)]);
-    this.#unsigned(3 + links.reduce((sum, each) => sum + 2 + each.length, 0));
-    this.#unsigned(number);
-    this.#unsigned(layers.length - 1);
+    this.#writeUnsigned(3 + links.reduce((sum, each) => sum + 2 + each.length, 0));
+    this.#writeUnsigned(number);
+    this.#writeUnsigned(layers.length - 1);
     for (const [level, linked] of links.entries()) {
-      this.#unsigned(linked.length);
-      this.#unsigned((layers[level] as (typeof layers)[number]).width);
-      for (const other of linked) this.#unsigned(set.numberAt(other));
+      this.#writeUnsigned(linked.length);
+      this.#writeUnsigned((layers[level] as (typeof layers)[number]).maxLinksPerRow);
+      for (const other of linked) this.#writeUnsigned(set.sequenceNumberAt(other));
     }
-    this.#unsigned(joinUint32s(floatToBits(range), floatToBits(length)));
+    this.#writeUnsigned(joinUint32s(floatToBits(range), floatToBits(length)));
   }
 
-  #unsigned(value: number | bigint): void {
-    this.#writer.byte(ITEM.unsigned);
-    this.#writer.uint64(value);
+  #writeUnsigned(value: number | bigint): void {
+    this.#writer.writeByte(ITEM_TAG.unsigned);
+    this.#writer.writeUint64(value);
   }
 }
 

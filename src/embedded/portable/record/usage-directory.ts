@@ -2,21 +2,21 @@
  * Records how this process's scripts use keys and commands, and writes the results to the directory that `tidelock
  * portable` provides. They are written soon after each new kind of use is seen.
  */
-import { nextTurn } from '../../../base/event-loop.ts';
-import { type ResultDirectory, sharedTool } from '../../scripting/coverage/result-directory.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
+import { type ResultDirectory, sharePerDirectory } from '../../scripting/coverage/result-directory.ts';
 import { UsageRecorder } from './usage-recorder.ts';
 
 /** Returns the recorder that all engines in this process share, which writes to the given directory. */
-export const recorderFor = sharedTool(writingRecorder);
+export const recorderFor = sharePerDirectory(createWritingRecorder);
 
-function writingRecorder(directory: ResultDirectory): UsageRecorder {
+function createWritingRecorder(directory: ResultDirectory): UsageRecorder {
   let isPlanned = false;
   const write = (): void => {
     isPlanned = false;
-    for (const [index, script] of recorder.take()) directory.write(index, script);
+    for (const [index, script] of recorder.takeUpdatedScripts()) directory.write(index, script);
   };
   const recorder = new UsageRecorder(() => {
-    if (!isPlanned) nextTurn(write);
+    if (!isPlanned) realSetImmediate(write);
     isPlanned = true;
   });
   process.once('exit', write);

@@ -5,7 +5,7 @@
  */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import type { Point, Probe } from '../../../vm/code/probe.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { OP, opOf } from '../../../vm/code/proto.ts';
 import type { Command } from '../../core/command/command.ts';
 import {
@@ -40,7 +40,7 @@ export interface RecordedScript {
 }
 
 /** The maximum number of keys to keep for each example. */
-const MAX_KEYS = 8;
+const MAX_EXAMPLE_KEYS = 8;
 
 /** The recorder's state for one script. */
 export interface ScriptState {
@@ -48,13 +48,13 @@ export interface ScriptState {
   readonly flags: readonly string[];
   readonly uses: Map<string, RecordedUse>;
   /** A bit set of the kinds of call seen so far: no keys, one key, several slots, or several keys in one slot. */
-  calls: number;
+  seenCallKinds: number;
   /**
    * For each line, the single-key commands that have already run on that line with a key from KEYS. The recorder uses
    * this to skip repeated calls quickly.
    */
-  readonly plain: (ByteString[] | undefined)[];
-  isNew: boolean;
+  readonly seenPlainCommandsByLine: (ByteString[] | undefined)[];
+  hasNewUses: boolean;
 }
 
 /** A running script and how it was called. */
@@ -65,31 +65,43 @@ export interface RunningCall {
 
 export class UsageRecorder implements Probe {
   /** Holds the current line number, which the instrumented code writes. */
-  readonly #cells = new Float64Array(1);
+  readonly #currentLineCell = new Float64Array(1);
   readonly #scripts = new Map<string, ScriptState>();
-  readonly #onNew: () => void;
+  readonly #onNewUse: () => void;
 
   /** @param onNew called whenever a new kind of use is recorded */
   constructor(onNew: () => void = () => undefined) {
-    this.#onNew = onNew;
+    this.#onNewUse = onNew;
   }
 
-  before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
+  before({ proto: { chunk, lines, code }, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
     // Code that a script compiles with `loadstring` has no lines in the user's file, so it isn't instrumented.
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
     // Record the line number again before each call, because a Lua function that computed one of the call's arguments
     // may have overwritten the recorded number.
     const op = opOf(code[pc] as number);
     const isCall = op === OP.CALL || op === OP.TAILCALL;
-    return (isBeginning || isCall) && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
+    return (startsLineOrBlock || isCall) && isUsers
+      ? `${bindValue(this.#currentLineCell)}[0]=${lines[pc]};`
+      : '';
   }
 
   /** Returns the state for a script with these flags. The same source and flags always give the same object. */
-  scriptOf(source: ByteString, flags: readonly string[]): ScriptState {
+  getScriptState(source: ByteString, flags: readonly string[]): ScriptState {
     const id = `${flags} ${source}`;
     let script = this.#scripts.get(id);
     if (script === undefined)
-      this.#scripts.set(id, (script = { source, flags, uses: new Map(), calls: 0, plain: [], isNew: false }));
+      this.#scripts.set(
+        id,
+        (script = {
+          source,
+          flags,
+          uses: new Map(),
+          seenCallKinds: 0,
+          seenPlainCommandsByLine: [],
+          hasNewUses: false,
+        }),
+      );
     return script;
   }
 
@@ -100,9 +112,9 @@ export class UsageRecorder implements Probe {
   addCall(script: ScriptState, call: ScriptCall): void {
     const { length } = call.declared;
     const kind = 1 << (length < 2 ? length : areInSeveralSlots(call.declared) ? 2 : 3);
-    if ((script.calls & kind) !== 0) return;
-    script.calls |= kind;
-    this.#add(script, call, { line: 0, touched: rulesTriggeredByCall(call) });
+    if ((script.seenCallKinds & kind) !== 0) return;
+    script.seenCallKinds |= kind;
+    this.#addUse(script, call, { line: 0, touched: rulesTriggeredByCall(call) });
   }
 
   /**
@@ -114,35 +126,39 @@ export class UsageRecorder implements Probe {
     { script, call }: RunningCall,
     argv: readonly ByteString[],
     command: Command | undefined,
-    line: number = this.#cells[0] as number,
+    line: number = this.#currentLineCell[0] as number,
   ): void {
     const name = argv[0] as ByteString;
     const isPlain = hasOneKey(command) && call.declared.includes(argv[1] as ByteString);
-    const seen = isPlain ? (script.plain[line] ??= []) : undefined;
+    const seen = isPlain ? (script.seenPlainCommandsByLine[line] ??= []) : undefined;
     if (seen?.includes(name)) return;
     seen?.push(name);
     const keys = keysOf(command, argv);
-    this.#add(script, call, { line, command: name, touched: rulesTriggeredByCommand(call, { argv, keys }) });
+    this.#addUse(script, call, {
+      line,
+      command: name,
+      touched: rulesTriggeredByCommand(call, { argv, keys }),
+    });
   }
 
-  #add(script: ScriptState, { declared }: ScriptCall, use: Omit<RecordedUse, 'declared'>): void {
+  #addUse(script: ScriptState, { declared }: ScriptCall, use: Omit<RecordedUse, 'declared'>): void {
     let kind = `${use.line} ${use.command}`;
     for (const { rule } of use.touched) kind += ` ${rule}`;
     if (script.uses.has(kind)) return;
     const name = use.command === undefined ? {} : { command: use.command.toUpperCase() };
-    script.uses.set(kind, { ...use, ...name, declared: declared.slice(0, MAX_KEYS) });
-    script.isNew = true;
-    this.#onNew();
+    script.uses.set(kind, { ...use, ...name, declared: declared.slice(0, MAX_EXAMPLE_KEYS) });
+    script.hasNewUses = true;
+    this.#onNewUse();
   }
 
   /**
-   * Returns the scripts for which new uses have been recorded since the last `take()`, each with its index among all
+   * Returns the scripts for which new uses have been recorded since the last `takeUpdatedScripts()`, each with its index among all
    * scripts.
    */
-  take(): readonly (readonly [index: number, script: RecordedScript])[] {
+  takeUpdatedScripts(): readonly (readonly [index: number, script: RecordedScript])[] {
     return [...this.#scripts.values()].flatMap((script, index) => {
-      if (!script.isNew) return [];
-      script.isNew = false;
+      if (!script.hasNewUses) return [];
+      script.hasNewUses = false;
       const source = Buffer.from(script.source.replace(/^#!.*/, ''), 'latin1').toString();
       return [[index, { source, flags: script.flags, uses: [...script.uses.values()] }] as const];
     });

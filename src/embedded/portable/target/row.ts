@@ -3,7 +3,7 @@
  * target responds to each script behaviour that some servers don't allow. The data is in targets.ts, and the lookup
  * functions are in target.ts.
  */
-import type { Origin, Release } from '../../compat/release.ts';
+import type { IntroducedIn, Release } from '../../compat/release.ts';
 
 /**
  * `some-nodes` means that the outcome depends on which node the client sends the script to. `differs` means that the
@@ -14,7 +14,7 @@ export type Verdict = 'ok' | 'fails' | 'some-nodes' | 'differs' | 'unknown';
 /**
  * The evidence for a fact. Vendors' documentation and users' reports may be outdated, so our reports show their date.
  */
-export interface Source {
+export interface Evidence {
   readonly kind: 'tried' | 'source code' | 'page' | 'thread';
   readonly name: string;
   /** Year and month, or `undated`. */
@@ -22,7 +22,7 @@ export interface Source {
 }
 
 /** The script behaviours that some servers don't allow. */
-export type Rule =
+export type PortabilityRule =
   /** The script is called with no keys. */
   | 'keyless-call'
   /** The keys in KEYS are in different hash slots. */
@@ -62,7 +62,7 @@ export type Rule =
   | 'member'
   | 'flag';
 
-export interface Fact {
+export interface TargetBehaviour {
   readonly verdict: Verdict;
   /**
    * The error that the target sends, or the constant part of it. `<key>` and `<command>` are placeholders. Undefined if
@@ -72,16 +72,16 @@ export interface Fact {
   /** Explains how the target behaves instead, or which setting lifts the restriction. */
   readonly note?: string | undefined;
   /** The evidence for this fact. Defaults to the target's `source`. */
-  readonly source?: Source | undefined;
+  readonly source?: Evidence | undefined;
 }
 
 /** A command's option or a library function that older servers lack, such as `XADD IDMP`. */
-export interface Addition extends Origin {
+export interface AddedFeature extends IntroducedIn {
   readonly name: string;
 }
 
 /** A list of `[names, fact]` pairs. `names` is a space-separated list, and `fact` applies to every name in it. */
-export type FactsByName = readonly (readonly [names: string, fact: Fact])[];
+export type BehavioursByName = readonly (readonly [names: string, fact: TargetBehaviour])[];
 
 /**
  * A cluster, managed service or Redis-compatible server whose restrictions on scripts tidelock knows. `cluster` means
@@ -107,24 +107,24 @@ export type TargetName =
 export interface Target {
   readonly name: TargetName;
   readonly aliases?: readonly TargetName[];
-  readonly text: string;
-  readonly source: Source;
+  readonly displayName: string;
+  readonly source: Evidence;
   /** The rules that this target enforces. Anything that isn't listed is allowed. */
-  readonly rules: Readonly<Partial<Record<Rule, Fact>>>;
+  readonly rules: Readonly<Partial<Record<PortabilityRule, TargetBehaviour>>>;
   /** Commands that scripts can't call on this target. Listing a command such as `memory` covers all its subcommands. */
-  readonly commands?: FactsByName;
+  readonly commands?: BehavioursByName;
   /** Members of `redis` that are missing, such as `set_repl`. */
-  readonly members?: FactsByName;
+  readonly missingRedisMembers?: BehavioursByName;
   /** Fields that are missing from this target's INFO reply. */
-  readonly missingInfo?: readonly string[];
+  readonly missingInfoFields?: readonly string[];
   /** The `#!lua` flags that the target rejects. */
-  readonly flags?: FactsByName;
+  readonly flags?: BehavioursByName;
   /** The Redis version whose command set the target has. Undefined if it doesn't match any version. */
   readonly release?: Release;
   /** The flag in a `--!df flags=…` comment that allows keys that are not in KEYS. */
-  readonly flagForKeys?: string;
-  /** The SHA1s of scripts that may use keys outside KEYS even without `flagForKeys`. */
-  readonly scriptsForKeys?: readonly string[];
+  readonly undeclaredKeysFlag?: string;
+  /** The SHA1s of scripts that may use keys outside KEYS even without `undeclaredKeysFlag`. */
+  readonly undeclaredKeysScriptShas?: readonly string[];
   /** Whether the target runs scripts on Lua 5.4 without emulating 5.1. */
   readonly runsLua54?: true;
   /** What an `ok` for this target leaves unchecked. Reports mark the verdict, and print this. */

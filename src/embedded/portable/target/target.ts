@@ -2,7 +2,7 @@
  * Looks up facts about the targets. Use these functions if you only have a script's source:
  *
  * ```ts
- * const target = targetNamed('dragonfly'); // undefined if unknown; `unknownTarget(name)` builds the error message
+ * const target = findTarget('dragonfly'); // undefined if unknown; `unknownTargetMessage(name)` builds the error message
  * commandRestriction(target, 'FLUSHALL'); // { verdict: 'fails', reply: 'not allowed from script', source: { … } }
  * memberRestriction(target, 'redis.set_repl');
  * flagRestriction(target, 'allow-oom');
@@ -13,19 +13,19 @@
  */
 import { nearestName } from '../../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
-import { includesFeature, type Origin } from '../../compat/release.ts';
-import type { Fact, FactsByName, Target, TargetName } from './row.ts';
+import { type IntroducedIn, includesFeature } from '../../compat/release.ts';
+import type { BehavioursByName, Target, TargetBehaviour, TargetName } from './row.ts';
 import { TARGETS } from './targets.ts';
 
 export const TARGET_NAMES = TARGETS.map(({ name }) => name);
 
 /** Targets that run whichever version of Redis you deploy. */
-const ANY_VERSION: ReadonlySet<TargetName> = new Set(['cluster', 'envoy']);
+const VERSION_AGNOSTIC_TARGETS: ReadonlySet<TargetName> = new Set(['cluster', 'envoy']);
 
 /** Targets that always have the JSON commands. Elsewhere, it depends on the engine version or on a module. */
 const TARGETS_WITH_JSON: ReadonlySet<TargetName> = new Set(['upstash', 'dragonfly']);
 
-export function targetNamed(name: string): Target | undefined {
+export function findTarget(name: string): Target | undefined {
   const wanted = name.trim().toLowerCase();
   return TARGETS.find(
     (target) => target.name === wanted || target.aliases?.some((alias) => alias === wanted),
@@ -33,7 +33,7 @@ export function targetNamed(name: string): Target | undefined {
 }
 
 /** Builds the error message for an unknown target name. */
-export function unknownTarget(name: string): string {
+export function unknownTargetMessage(name: string): string {
   const all = TARGETS.flatMap((target) => [target.name, ...(target.aliases ?? [])]);
   const nearest = nearestName(name, all);
   const advice = nearest === undefined ? '.' : `; did you mean ${nearest}?`;
@@ -45,14 +45,14 @@ export function unknownTarget(name: string): string {
  *
  * @param command a name such as `OBJECT` or `object|encoding`
  */
-export function commandRestriction(target: Target, command: string): Fact | undefined {
+export function commandRestriction(target: Target, command: string): TargetBehaviour | undefined {
   const name = command.toLowerCase();
   const [container = name] = name.split(/[| ]/);
-  const listed = findFact(target.commands, name) ?? findFact(target.commands, container);
+  const listed = findBehaviour(target.commands, name) ?? findBehaviour(target.commands, container);
   const row = commandTable.get(container);
   if (listed !== undefined || row === undefined) return listed;
   if (row.group === 'json' ? !TARGETS_WITH_JSON.has(target.name) : isRecent(row))
-    return additionRestriction(target, row);
+    return addedFeatureRestriction(target, row);
   return target.release === undefined || includesFeature(target.release, row)
     ? undefined
     : { verdict: 'fails' };
@@ -62,15 +62,18 @@ export function commandRestriction(target: Target, command: string): Fact | unde
  * Returns how a target treats a recent addition to Redis that targets.ts says nothing about. An addition that Valkey has
  * too is assumed to be available, unless the target is known to be older.
  */
-export function additionRestriction({ name, release }: Target, origin: Origin): Fact | undefined {
+export function addedFeatureRestriction(
+  { name, release }: Target,
+  origin: IntroducedIn,
+): TargetBehaviour | undefined {
   const note = origin.since === undefined ? 'only Valkey has it' : `it requires Redis ${origin.since}`;
   if (release !== undefined) return includesFeature(release, origin) ? undefined : { verdict: 'fails', note };
-  if (ANY_VERSION.has(name) || origin.valkeySince !== undefined) return undefined;
+  if (VERSION_AGNOSTIC_TARGETS.has(name) || origin.valkeySince !== undefined) return undefined;
   return { verdict: 'unknown', note: `${note}, and it is not known whether this target has it` };
 }
 
 /** Whether a command is newer than the lists of missing commands in targets.ts. */
-function isRecent(row: Origin): boolean {
+function isRecent(row: IntroducedIn): boolean {
   return row.since !== undefined && !includesFeature({ product: 'redis', version: [8, 4] }, row);
 }
 
@@ -78,17 +81,17 @@ function isRecent(row: Origin): boolean {
  * Checks whether a target supports a member of the `redis` table. Returns a fact that describes the problem, or
  * undefined if the member is allowed. The name may include the `redis.` prefix.
  */
-export function memberRestriction(target: Target, member: string): Fact | undefined {
-  return findFact(target.members, member.replace(/^(redis|server)\./, ''));
+export function memberRestriction(target: Target, member: string): TargetBehaviour | undefined {
+  return findBehaviour(target.missingRedisMembers, member.replace(/^(redis|server)\./, ''));
 }
 
 /**
  * Checks whether a target supports a flag in a script's `#!lua` line. Returns a fact that describes the problem, or
  * undefined if the flag is allowed.
  */
-export function flagRestriction(target: Target, flag: string): Fact | undefined {
+export function flagRestriction(target: Target, flag: string): TargetBehaviour | undefined {
   if (flag === 'allow-key-locking' && target.name !== 'upstash') return { verdict: 'fails' };
-  return findFact(target.flags, flag);
+  return findBehaviour(target.flags, flag);
 }
 
 /**
@@ -96,13 +99,13 @@ export function flagRestriction(target: Target, flag: string): Fact | undefined 
  * allowlist.
  */
 export function allowsAllKeys(
-  { flagForKeys, scriptsForKeys }: Target,
+  { undeclaredKeysFlag, undeclaredKeysScriptShas }: Target,
   { flags, sha }: { readonly flags: readonly string[]; readonly sha?: string | undefined },
 ): boolean {
-  const isFlagged = flagForKeys !== undefined && flags.includes(flagForKeys);
-  return isFlagged || (sha !== undefined && scriptsForKeys?.includes(sha) === true);
+  const isFlagged = undeclaredKeysFlag !== undefined && flags.includes(undeclaredKeysFlag);
+  return isFlagged || (sha !== undefined && undeclaredKeysScriptShas?.includes(sha) === true);
 }
 
-function findFact(named: FactsByName = [], name: string): Fact | undefined {
+function findBehaviour(named: BehavioursByName = [], name: string): TargetBehaviour | undefined {
   return named.find(([names]) => names.split(' ').includes(name))?.[1];
 }

@@ -1,27 +1,39 @@
 /** The table of targets and what each one rejects. To add a target, add a row here and its cases to the test. */
-import type { Fact, FactsByName, Source, Target } from './row.ts';
+import type { BehavioursByName, Evidence, Target, TargetBehaviour } from './row.ts';
 
-const tried = (name: string): Source => ({ kind: 'tried', name, date: '2026-12' });
-const code = (name: string, date: string): Source => ({ kind: 'source code', name, date });
-const page = (name: string, date = 'undated'): Source => ({ kind: 'page', name, date });
-const thread = (name: string, date: string): Source => ({ kind: 'thread', name, date });
+const testedEvidence = (name: string): Evidence => ({ kind: 'tried', name, date: '2026-12' });
+const sourceCodeEvidence = (name: string, date: string): Evidence => ({ kind: 'source code', name, date });
+const pageEvidence = (name: string, date = 'undated'): Evidence => ({ kind: 'page', name, date });
+const threadEvidence = (name: string, date: string): Evidence => ({ kind: 'thread', name, date });
 
-type FactDetails = Omit<Fact, 'verdict' | 'reply'>;
+type BehaviourDetails = Omit<TargetBehaviour, 'verdict' | 'reply'>;
 
-const fails = (reply?: string, others?: FactDetails): Fact => ({ verdict: 'fails', reply, ...others });
-const differs = (note: string, others?: FactDetails): Fact => ({ verdict: 'differs', note, ...others });
-const unknown = (note: string, others?: FactDetails): Fact => ({ verdict: 'unknown', note, ...others });
+const fails = (reply?: string, others?: BehaviourDetails): TargetBehaviour => ({
+  verdict: 'fails',
+  reply,
+  ...others,
+});
+const differs = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
+  verdict: 'differs',
+  note,
+  ...others,
+});
+const unknown = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
+  verdict: 'unknown',
+  note,
+  ...others,
+});
 
-const NON_LOCAL = 'ERR Script attempted to access a non local key in a cluster node';
-const NOT_FROM_SCRIPT = 'ERR This Redis command is not allowed from script';
-const CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+const NON_LOCAL_KEY_ERROR = 'ERR Script attempted to access a non local key in a cluster node';
+const NOT_FROM_SCRIPT_ERROR = 'ERR This Redis command is not allowed from script';
+const CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot";
 
 const CLUSTER_RULES: Target['rules'] = {
-  'several-slots': fails(CROSS_SLOT),
+  'several-slots': fails(CROSS_SLOT_ERROR),
   'no-cluster': fails("ERR Can not run script on cluster, 'no-cluster' flag is set."),
-  'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL },
+  'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL_KEY_ERROR },
   'foreign-key-of-strict': fails('ERR Script attempted to access keys that do not hash to the same slot'),
-  'command-across-slots': fails(NON_LOCAL),
+  'command-across-slots': fails(NON_LOCAL_KEY_ERROR),
   'whole-keyspace': differs('sees only the keys of one node'),
   'other-database': fails('ERR SELECT is not allowed in cluster mode'),
   'copy-to-database': fails('ERR Copying to another database is not allowed in cluster mode'),
@@ -31,7 +43,7 @@ const CLUSTER_RULES: Target['rules'] = {
   ),
 };
 
-const CLUSTER_COMMANDS: FactsByName = [
+const CLUSTER_COMMANDS: BehavioursByName = [
   ['swapdb move', fails('ERR <command> is not allowed in cluster mode')],
 ];
 
@@ -39,81 +51,91 @@ const UNDECLARED_IN_DRAGONFLY = fails('script tried accessing undeclared key, ke
   note: 'to allow it, start the script with --!df flags=allow-undeclared-keys',
 });
 
-const ENTERPRISE_SOURCE: FactDetails = { source: page('redis/docs, compatibility', '2026-08') };
+const ENTERPRISE_SOURCE: BehaviourDetails = { source: pageEvidence('redis/docs, compatibility', '2026-08') };
 const SELECT_IS_NO_OP = differs('SELECT does nothing', ENTERPRISE_SOURCE);
-const REJECTED_IN_ENTERPRISE: FactsByName = [
+const REJECTED_IN_ENTERPRISE: BehavioursByName = [
   ['info slowlog acl move swapdb migrate lastsave', fails(undefined, ENTERPRISE_SOURCE)],
 ];
 
 const LOCKS_DATABASE = differs('works, but locks the whole database while the script runs');
 
-const FIRST_KEY_FACT: Fact = {
+const ROUTED_BY_FIRST_KEY: TargetBehaviour = {
   verdict: 'some-nodes',
   note: 'the first key determines which server runs the script',
 };
 
-const TAIR = fails(
+const TAIR_KEYS_REJECTION = fails(
   'ERR bad lua script for redis cluster, all the keys that the script uses should be passed using the KEYS array, and KEYS should not be in expression',
-  { source: thread('go-redis/redis_rate', 'undated'), note: 'to allow it, set script_check_enable to 0' },
+  {
+    source: threadEvidence('go-redis/redis_rate', 'undated'),
+    note: 'to allow it, set script_check_enable to 0',
+  },
 );
 
 export const TARGETS: readonly Target[] = [
   {
     name: 'cluster',
-    text: 'Redis Cluster',
-    source: tried('Redis 7.0 and 8.0, Valkey 8.1 and 9.1'),
+    displayName: 'Redis Cluster',
+    source: testedEvidence('Redis 7.0 and 8.0, Valkey 8.1 and 9.1'),
     rules: CLUSTER_RULES,
     commands: CLUSTER_COMMANDS,
   },
   {
     name: 'elasticache-serverless',
-    text: 'ElastiCache Serverless',
-    source: page('ElastiCache User Guide, Lua scripts'),
+    displayName: 'ElastiCache Serverless',
+    source: pageEvidence('ElastiCache User Guide, Lua scripts'),
     rules: {
       'keyless-call': fails('ERR Lua scripts without any input keys are not supported.'),
       'several-slots': fails(),
       function: fails(),
       'undeclared-key': unknown('it is not known whether keys outside KEYS work'),
-      'foreign-key': fails('ERR internal error', { source: thread('Effect-TS/effect-smol', '2026-06') }),
+      'foreign-key': fails('ERR internal error', {
+        source: threadEvidence('Effect-TS/effect-smol', '2026-06'),
+      }),
       'foreign-key-of-strict': fails('ERR internal error', {
-        source: thread('Effect-TS/effect-smol', '2026-06'),
+        source: threadEvidence('Effect-TS/effect-smol', '2026-06'),
       }),
     },
     commands: [
       [
         'keys object memory move swapdb lastsave slowlog latency wait migrate',
-        fails(NOT_FROM_SCRIPT, { source: page('ElastiCache User Guide, supported and restricted commands') }),
+        fails(NOT_FROM_SCRIPT_ERROR, {
+          source: pageEvidence('ElastiCache User Guide, supported and restricted commands'),
+        }),
       ],
-      ['time', unknown('scripts could not call TIME in 2024', { source: thread('symfony/symfony', '2024') })],
+      [
+        'time',
+        unknown('scripts could not call TIME in 2024', { source: threadEvidence('symfony/symfony', '2024') }),
+      ],
     ],
   },
   {
     name: 'memorydb',
-    text: 'MemoryDB',
-    source: page('MemoryDB Developer Guide, restricted commands'),
+    displayName: 'MemoryDB',
+    source: pageEvidence('MemoryDB Developer Guide, restricted commands'),
     rules: CLUSTER_RULES,
     commands: [...CLUSTER_COMMANDS, ['migrate', fails()]],
   },
   {
     name: 'elasticache',
-    text: 'ElastiCache',
-    source: page('ElastiCache User Guide, supported and restricted commands', '2025'),
+    displayName: 'ElastiCache',
+    source: pageEvidence('ElastiCache User Guide, supported and restricted commands', '2025'),
     rules: {},
     commands: [['migrate', fails()]],
     remark: 'If you use ElastiCache in cluster mode, also add the cluster target.',
   },
   {
     name: 'memorystore',
-    text: 'Memorystore for Redis',
-    source: page('Memorystore for Redis, product constraints'),
+    displayName: 'Memorystore for Redis',
+    source: pageEvidence('Memorystore for Redis, product constraints'),
     rules: {},
     commands: [['object lastsave migrate command cluster config', fails()]],
     remark: 'If you use Memorystore Cluster, also add the cluster target.',
   },
   {
     name: 'azure-managed-redis',
-    text: 'Azure Managed Redis',
-    source: page('Azure Managed Redis, choose clustering policy'),
+    displayName: 'Azure Managed Redis',
+    source: pageEvidence('Azure Managed Redis, choose clustering policy'),
     rules: { ...CLUSTER_RULES, 'other-database': SELECT_IS_NO_OP },
     commands: REJECTED_IN_ENTERPRISE,
     remark: 'With the Enterprise clustering policy, Azure Managed Redis behaves like the redis-cloud target.',
@@ -121,8 +143,8 @@ export const TARGETS: readonly Target[] = [
   {
     name: 'redis-cloud',
     aliases: ['redis-enterprise'],
-    text: 'Redis Cloud',
-    source: page('redis/docs, clustering and compatibility', '2026-08'),
+    displayName: 'Redis Cloud',
+    source: pageEvidence('redis/docs, clustering and compatibility', '2026-08'),
     rules: {
       'keyless-call': unknown('it is not known whether calls without keys work'),
       'several-slots': fails(),
@@ -134,8 +156,8 @@ export const TARGETS: readonly Target[] = [
   },
   {
     name: 'upstash',
-    text: 'Upstash',
-    source: page('upstash/docs, key locking and commands', '2026-08'),
+    displayName: 'Upstash',
+    source: pageEvidence('upstash/docs, key locking and commands', '2026-08'),
     rules: {
       'undeclared-key': LOCKS_DATABASE,
       'foreign-key': LOCKS_DATABASE,
@@ -143,17 +165,17 @@ export const TARGETS: readonly Target[] = [
       'other-database': fails(),
     },
     commands: [['sort object move swapdb lcs spublish slowlog xsetid', fails()]],
-    members: [
+    missingRedisMembers: [
       [
         'replicate_commands',
-        unknown('it was not supported in 2023', { source: thread('upstash/redis-js', '2023-04') }),
+        unknown('it was not supported in 2023', { source: threadEvidence('upstash/redis-js', '2023-04') }),
       ],
     ],
   },
   {
     name: 'dragonfly',
-    text: 'Dragonfly',
-    source: code('dragonflydb/dragonfly 1.40', '2026-08'),
+    displayName: 'Dragonfly',
+    source: sourceCodeEvidence('dragonflydb/dragonfly 1.40', '2026-08'),
     rules: {
       function: fails(),
       shebang: fails("unexpected symbol near '#'"),
@@ -167,16 +189,16 @@ export const TARGETS: readonly Target[] = [
       ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel xackdel xdelex', fails()],
       ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim vrange', fails()],
     ],
-    members: [
+    missingRedisMembers: [
       [
         'setresp set_repl REPL_NONE REPL_AOF REPL_SLAVE REPL_REPLICA REPL_ALL acl_check_cmd breakpoint',
         fails(),
       ],
     ],
-    missingInfo: ['run_id', 'second_repl_offset'],
-    flagForKeys: 'allow-undeclared-keys',
+    missingInfoFields: ['run_id', 'second_repl_offset'],
+    undeclaredKeysFlag: 'allow-undeclared-keys',
     // Dragonfly's built-in allowlist: scripts from Sidekiq, Sentry, django-cacheops and Magento's cache.
-    scriptsForKeys: [
+    undeclaredKeysScriptShas: [
       '351130589c64523cb98978dc32c64173a31244f3',
       '6ae15ef4678593dc61f991c9953722d67d822776',
       '34b1048274c8e50a0cc587a3ed9c383a82bb78c5',
@@ -196,15 +218,15 @@ export const TARGETS: readonly Target[] = [
   },
   {
     name: 'keydb',
-    text: 'KeyDB',
-    source: code('Snapchat/KeyDB 6.3.4', '2024-04'),
+    displayName: 'KeyDB',
+    source: sourceCodeEvidence('Snapchat/KeyDB 6.3.4', '2024-04'),
     rules: { function: fails(), shebang: fails() },
     release: { product: 'redis', version: [6, 2] },
   },
   {
     name: 'garnet',
-    text: 'Garnet',
-    source: code('microsoft/garnet 2.1', '2026-08'),
+    displayName: 'Garnet',
+    source: sourceCodeEvidence('microsoft/garnet 2.1', '2026-08'),
     rules: { function: fails() },
     commands: [
       [
@@ -215,48 +237,51 @@ export const TARGETS: readonly Target[] = [
       ['hgetex hsetex hgetdel xackdel xdelex xnack xcfgset xidmprecord', fails()],
       ['spublish', fails(undefined, { note: 'scripts may not call it' })],
     ],
-    members: [['set_repl breakpoint debug', fails()]],
+    missingRedisMembers: [['set_repl breakpoint debug', fails()]],
     unchecked: 'it emulates Lua 5.1 on Lua 5.4, and no differences between them were checked.',
     remark:
       'Garnet only runs scripts if started with --lua, and they are not atomic. Use --lua-transaction-mode to lock the keys in KEYS.',
   },
   {
     name: 'kvrocks',
-    text: 'Kvrocks',
-    source: code('apache/kvrocks', '2024-10'),
+    displayName: 'Kvrocks',
+    source: sourceCodeEvidence('apache/kvrocks', '2024-10'),
     rules: {},
     flags: [['allow-oom allow-stale', fails()]],
     commands: [
-      ['touch spublish swapdb', fails(undefined, { source: page('apache/kvrocks-website', '2026-07') })],
+      [
+        'touch spublish swapdb',
+        fails(undefined, { source: pageEvidence('apache/kvrocks-website', '2026-07') }),
+      ],
     ],
-    members: [['replicate_commands set_repl acl_check_cmd', fails()]],
+    missingRedisMembers: [['replicate_commands set_repl acl_check_cmd', fails()]],
     remark: 'With lua-strict-key-accessing yes, Kvrocks rejects keys that are not in KEYS.',
   },
   {
     name: 'tair',
-    text: 'Tair',
-    source: page('Tair, Lua script syntax and solutions to common errors', '2025-07'),
+    displayName: 'Tair',
+    source: pageEvidence('Tair, Lua script syntax and solutions to common errors', '2025-07'),
     rules: {
       'keyless-call': fails(),
       'several-slots': fails(),
       'declared-key': unknown('each key must be a literal KEYS[n] in redis.call, not a variable'),
-      'undeclared-key': TAIR,
-      'foreign-key': TAIR,
-      'foreign-key-of-strict': TAIR,
+      'undeclared-key': TAIR_KEYS_REJECTION,
+      'foreign-key': TAIR_KEYS_REJECTION,
+      'foreign-key-of-strict': TAIR_KEYS_REJECTION,
     },
   },
   {
     name: 'envoy',
-    text: 'Envoy',
-    source: code('envoyproxy/envoy', 'undated'),
+    displayName: 'Envoy',
+    source: sourceCodeEvidence('envoyproxy/envoy', 'undated'),
     rules: {
       'keyless-call': fails(undefined, {
         note: 'it routes a script by its first argument, so one is required',
       }),
-      'several-slots': FIRST_KEY_FACT,
+      'several-slots': ROUTED_BY_FIRST_KEY,
       function: fails("unsupported command 'FCALL'"),
-      'foreign-key': FIRST_KEY_FACT,
-      'foreign-key-of-strict': FIRST_KEY_FACT,
+      'foreign-key': ROUTED_BY_FIRST_KEY,
+      'foreign-key-of-strict': ROUTED_BY_FIRST_KEY,
     },
     remark: 'Envoy rejects the SCRIPT command, so your client must fall back to EVAL after a NOSCRIPT error.',
   },

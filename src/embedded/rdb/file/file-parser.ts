@@ -4,15 +4,21 @@
  */
 import { type ByteString, toText } from '../../../base/bytes.ts';
 import { Crc64 } from '../crc64.ts';
-import { NeedMoreBytes, RdbDamage } from '../rdb-damage.ts';
-import { CHECKSUM_SINCE, FIRST_OPCODE, MAGIC_LENGTH, NEWEST_KNOWN, OPCODE } from '../rdb-format.ts';
+import { NeedMoreBytes, RdbCorruptionError } from '../rdb-damage.ts';
+import {
+  FIRST_OPCODE,
+  FIRST_VERSION_WITH_CHECKSUM,
+  MAGIC_LENGTH,
+  NEWEST_KNOWN_VERSIONS,
+  OPCODE,
+} from '../rdb-format.ts';
 import { RdbReader } from '../rdb-reader.ts';
 import { readPreGaLibrary } from '../value/library.ts';
 import { readModuleName, skipModuleItems } from '../value/module.ts';
 import type { RdbValue } from '../value/rdb-value.ts';
 import { type HashTemplates, readHashTemplate } from '../value/read-hash.ts';
 import { isValueType, readValue, SkippedValue } from '../value/read-value.ts';
-import { describeForeign } from './foreign-file.ts';
+import { describeForeignFile } from './foreign-file.ts';
 
 const CHECKSUM_LENGTH = 8;
 /** The minimum size of a key in a file: one byte each for the type, the name's length and the value. */
@@ -77,7 +83,7 @@ export interface RdbParserOptions {
 
 const NO_METADATA: KeyMetadata = {};
 /** Opcodes that Redis added after Valkey forked, and to which Valkey may give other meanings. */
-const ONLY_IN_REDIS: ReadonlySet<number> = new Set([OPCODE.hashTemplate, OPCODE.neverEvicted]);
+const REDIS_ONLY_OPCODES: ReadonlySet<number> = new Set([OPCODE.hashTemplate, OPCODE.neverEvicted]);
 
 export class RdbParser {
   readonly #visitor: RdbVisitor;
@@ -86,14 +92,14 @@ export class RdbParser {
   readonly #crc = new Crc64();
   readonly #templates: HashTemplates = new Map();
   /** Descriptions of the parts of the current key that can't be kept. */
-  readonly #dropped = new Set<string>();
+  readonly #droppedParts = new Set<string>();
   #lastKey: ByteString | undefined;
   #content: Buffer = EMPTY_BUFFER;
   /** Chunks received after `#content`, buffered until there are enough bytes to continue parsing. */
   #chunks: Buffer[] = [];
   #chunksLength = 0;
-  #missing = MAGIC_LENGTH;
-  #received = 0;
+  #missingBytes = MAGIC_LENGTH;
+  #receivedBytes = 0;
   #version = 0;
   #isValkey = false;
   #isComplete = false;
@@ -104,7 +110,7 @@ export class RdbParser {
     this.#options = options;
   }
 
-  /** Whether the file is complete. Bytes after its end are in `rest`. */
+  /** Whether the file is complete. Bytes after its end are in `trailingBytes`. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
@@ -115,56 +121,56 @@ export class RdbParser {
   }
 
   /** The bytes after the end of the RDB data. In an AOF with an RDB preamble, these are the commands. */
-  get rest(): Buffer {
+  get trailingBytes(): Buffer {
     return Buffer.concat([this.#content.subarray(this.#reader.position), ...this.#chunks]);
   }
 
   /**
    * Parses the next chunk. Bytes that can't be parsed yet are copied, so the caller may reuse the buffer.
    *
-   * @throws RdbDamage if the data is corrupt
+   * @throws RdbCorruptionError if the data is corrupt
    */
   push(chunk: Buffer): void {
-    this.#received += chunk.length;
+    this.#receivedBytes += chunk.length;
     this.#chunks.push(chunk);
     this.#chunksLength += chunk.length;
-    if (this.#isComplete || this.#chunksLength < this.#missing) {
+    if (this.#isComplete || this.#chunksLength < this.#missingBytes) {
       this.#chunks[this.#chunks.length - 1] = Buffer.from(chunk);
       return;
     }
-    this.#read({ isLast: false });
+    this.#parseBuffered({ isLast: false });
   }
 
   /**
    * Call this after the last chunk.
    *
-   * @throws RdbDamage if the file is empty or truncated
+   * @throws RdbCorruptionError if the file is empty or truncated
    */
   end(): void {
-    if (this.#received === 0)
-      throw new RdbDamage('the file is empty: nothing was written to it, or the disk was full', 0);
-    if (!this.#isComplete) this.#read({ isLast: true });
+    if (this.#receivedBytes === 0)
+      throw new RdbCorruptionError('the file is empty: nothing was written to it, or the disk was full', 0);
+    if (!this.#isComplete) this.#parseBuffered({ isLast: true });
   }
 
-  #read(options: { readonly isLast: boolean }): void {
+  #parseBuffered(options: { readonly isLast: boolean }): void {
     const reader = this.#reader;
-    this.#content = this.#joined();
+    this.#content = this.#joinBufferedChunks();
     reader.continueIn(this.#content, options);
     let start = 0;
     try {
-      if (this.#version === 0) this.#header();
+      if (this.#version === 0) this.#readHeader();
       while (!this.#isComplete) {
         start = reader.position;
-        this.#next(reader.byte());
+        this.#readEntry(reader.readByte());
       }
     } catch (shortage) {
       if (!(shortage instanceof NeedMoreBytes)) throw shortage;
-      this.#waitForBytes(shortage.missing, start);
+      this.#waitForBytes(shortage.missingBytes, start);
     }
   }
 
   /** Concatenates the unread bytes and the buffered chunks. */
-  #joined(): Buffer {
+  #joinBufferedChunks(): Buffer {
     const unread = this.#content.subarray(this.#reader.position);
     const joined =
       unread.length === 0 && this.#chunks.length === 1
@@ -182,40 +188,43 @@ export class RdbParser {
   #waitForBytes(missing: number, start: number): void {
     const { size } = this.#options;
     const reader = this.#reader;
-    if (size !== undefined && missing > size - this.#received)
-      throw reader.damage(
-        `the file is truncated: at least ${missing - size + this.#received} bytes are missing`,
+    if (size !== undefined && missing > size - this.#receivedBytes)
+      throw reader.corruptionError(
+        `the file is truncated: at least ${missing - size + this.#receivedBytes} bytes are missing`,
       );
     reader.position = start;
     if (this.#version !== 0) this.#crc.update(this.#content.subarray(0, start));
     this.#content = Buffer.from(this.#content.subarray(start));
     reader.continueIn(this.#content, { isLast: false });
-    this.#missing = Math.max(missing, this.#content.length);
-    if (size !== undefined) this.#missing = Math.min(this.#missing, size - this.#received);
+    this.#missingBytes = Math.max(missing, this.#content.length);
+    if (size !== undefined) this.#missingBytes = Math.min(this.#missingBytes, size - this.#receivedBytes);
   }
 
-  #header(): void {
+  #readHeader(): void {
     const reader = this.#reader;
-    const magic = reader.raw(Math.min(MAGIC_LENGTH, reader.remaining));
+    const magic = reader.readRaw(Math.min(MAGIC_LENGTH, reader.remaining));
     const [, name, digits] = /^(REDIS|VALKEY)([0-9]*)$/.exec(magic.latin1Slice()) ?? [];
-    if (name !== undefined && magic.length < MAGIC_LENGTH) reader.raw(MAGIC_LENGTH - magic.length);
-    if (name === undefined) throw new RdbDamage(`this is not an RDB file: ${describeForeign(magic)}`, 0);
+    if (name !== undefined && magic.length < MAGIC_LENGTH) reader.readRaw(MAGIC_LENGTH - magic.length);
+    if (name === undefined)
+      throw new RdbCorruptionError(`this is not an RDB file: ${describeForeignFile(magic)}`, 0);
     const version = Number(digits);
-    if (version < 1) throw new RdbDamage('the file is corrupt: there is no RDB version 0', 0);
+    if (version < 1) throw new RdbCorruptionError('the file is corrupt: there is no RDB version 0', 0);
     this.#version = version;
     this.#isValkey = name === 'VALKEY';
   }
 
-  #next(opcode: number): void {
+  #readEntry(opcode: number): void {
     const reader = this.#reader;
-    if (isValueType(opcode, this.#isValkey)) this.#key(opcode);
-    else if (opcode === OPCODE.expiryMs) this.#metadata = { ...this.#metadata, expiresAtMs: reader.int64() };
+    if (isValueType(opcode, this.#isValkey)) this.#readKey(opcode);
+    else if (opcode === OPCODE.expiryMs)
+      this.#metadata = { ...this.#metadata, expiresAtMs: reader.readInt64() };
     else if (opcode === OPCODE.expirySeconds)
-      this.#metadata = { ...this.#metadata, expiresAtMs: reader.int32() * 1000 };
-    else if (opcode === OPCODE.idle) this.#metadata = { ...this.#metadata, idleSeconds: reader.length() };
-    else if (opcode === OPCODE.frequency) this.#metadata = { ...this.#metadata, frequency: reader.byte() };
+      this.#metadata = { ...this.#metadata, expiresAtMs: reader.readInt32() * 1000 };
+    else if (opcode === OPCODE.idle) this.#metadata = { ...this.#metadata, idleSeconds: reader.readLength() };
+    else if (opcode === OPCODE.frequency)
+      this.#metadata = { ...this.#metadata, frequency: reader.readByte() };
     else if (opcode === OPCODE.end) this.#finish();
-    else if (this.#isValkey && ONLY_IN_REDIS.has(opcode)) throw this.#unknownByteError(opcode);
+    else if (this.#isValkey && REDIS_ONLY_OPCODES.has(opcode)) throw this.#unknownByteError(opcode);
     else this.#readNonKeyEntry(opcode);
   }
 
@@ -224,13 +233,13 @@ export class RdbParser {
     const reader = this.#reader;
     switch (opcode) {
       case OPCODE.database: {
-        const index = reader.length();
+        const index = reader.readLength();
         this.#visitor.database?.(index);
         return;
       }
       case OPCODE.databaseSize: {
-        const keyCount = reader.length();
-        reader.length(); // Skip the number of keys that have a TTL.
+        const keyCount = reader.readLength();
+        reader.readLength(); // Skip the number of keys that have a TTL.
         this.#visitor.expect?.(Math.min(keyCount, this.#maxKeys()));
         return;
       }
@@ -247,7 +256,7 @@ export class RdbParser {
         return;
       }
       case OPCODE.slotInfo:
-        for (let i = 0; i < 3; i++) reader.length();
+        for (let i = 0; i < 3; i++) reader.readLength();
         return;
       case OPCODE.hashTemplate:
         readHashTemplate(reader, this.#templates);
@@ -257,14 +266,14 @@ export class RdbParser {
         else this.#skipKeyMetadata();
         return;
       case OPCODE.neverEvicted:
-        this.#dropped.add('the protection from eviction');
+        this.#droppedParts.add('the protection from eviction');
         return;
       case OPCODE.moduleAux:
-        this.#moduleAux();
+        this.#readModuleAux();
         return;
       case OPCODE.enterprise:
       case OPCODE.enterpriseOther:
-        reader.length();
+        reader.readLength();
         return;
       default:
         throw this.#unknownByteError(opcode);
@@ -275,43 +284,43 @@ export class RdbParser {
   #skipSlotImport(): void {
     const reader = this.#reader;
     reader.string();
-    for (let left = reader.count(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.length();
+    for (let left = reader.readCount(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.readLength();
     this.#visitor.dropped?.('the state of an unfinished slot import', undefined);
   }
 
   #skipKeyMetadata(): void {
     const reader = this.#reader;
-    for (let left = reader.count(5); left > 0; left--) {
-      reader.raw(4);
+    for (let left = reader.readCount(5); left > 0; left--) {
+      reader.readRaw(4);
       skipModuleItems(reader);
-      this.#dropped.add('the metadata that modules attached');
+      this.#droppedParts.add('the metadata that modules attached');
     }
   }
 
   /** Returns the error for a byte that is neither a type nor an opcode that we know. */
-  #unknownByteError(byte: number): RdbDamage {
+  #unknownByteError(byte: number): RdbCorruptionError {
     const reader = this.#reader;
-    const { offset } = reader;
+    const { fileOffset } = reader;
     const location =
-      this.#lastKey === undefined ? 'before the first key' : `after the key ${quoted(this.#lastKey)}`;
-    const key = byte < FIRST_OPCODE ? this.#tryString() : undefined;
+      this.#lastKey === undefined ? 'before the first key' : `after the key ${quoteKey(this.#lastKey)}`;
+    const key = byte < FIRST_OPCODE ? this.#tryReadString() : undefined;
     const what =
       key === undefined
         ? `unknown opcode ${byte} ${location}`
-        : `the key ${quoted(key)} has the unknown type ${byte}`;
-    const isRecent = this.#version >= NEWEST_KNOWN[this.#isValkey ? 'VALKEY' : 'REDIS'];
+        : `the key ${quoteKey(key)} has the unknown type ${byte}`;
+    const isRecent = this.#version >= NEWEST_KNOWN_VERSIONS[this.#isValkey ? 'VALKEY' : 'REDIS'];
     const advice = isRecent
       ? `The file has RDB version ${this.#version}: upgrade tidelock, or remove that data on the server and save again`
       : 'The file is probably corrupt: restore it from a backup';
-    return new RdbDamage(`${what}. ${advice}`, offset);
+    return new RdbCorruptionError(`${what}. ${advice}`, fileOffset);
   }
 
   /** Reads a string, or returns undefined if the bytes aren't one. */
-  #tryString(): ByteString | undefined {
+  #tryReadString(): ByteString | undefined {
     try {
       return this.#reader.string();
     } catch (error) {
-      if (error instanceof RdbDamage) return undefined;
+      if (error instanceof RdbCorruptionError) return undefined;
       throw error;
     }
   }
@@ -321,41 +330,41 @@ export class RdbParser {
     const { size } = this.#options;
     return size === undefined
       ? MAX_TRUSTED_KEY_COUNT
-      : Math.floor((size - this.#reader.offset) / MIN_KEY_BYTES);
+      : Math.floor((size - this.#reader.fileOffset) / MIN_KEY_BYTES);
   }
 
-  #key(type: number): void {
+  #readKey(type: number): void {
     const reader = this.#reader;
     const key = reader.string();
-    const dropped = this.#dropped;
+    const dropped = this.#droppedParts;
     const value = readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates, dropped });
     this.#lastKey = key;
     const metadata = this.#metadata;
     this.#metadata = NO_METADATA;
-    if (value instanceof SkippedValue) this.#skipped(value.module, key);
+    if (value instanceof SkippedValue) this.#reportSkippedData(value.module, key);
     else this.#visitor.key(key, value, metadata);
     if (dropped.size === 0) return;
     for (const what of dropped) this.#visitor.dropped?.(what, key);
     dropped.clear();
   }
 
-  #moduleAux(): void {
+  #readModuleAux(): void {
     const reader = this.#reader;
     const module = readModuleName(reader);
-    reader.length(); // Skip a type tag, then a flag that says whether the module's data was saved before or after the keys.
-    reader.length();
+    reader.readLength(); // Skip a type tag, then a flag that says whether the module's data was saved before or after the keys.
+    reader.readLength();
     // Redis Stack writes an entry for each of its modules, even one without data. Ignore those empty entries.
-    if (skipModuleItems(reader) > 0) this.#skipped(module, undefined);
+    if (skipModuleItems(reader) > 0) this.#reportSkippedData(module, undefined);
   }
 
   /** Reports the data of a module, or an array if `module` is undefined. */
-  #skipped(module: string | undefined, key: ByteString | undefined): void {
+  #reportSkippedData(module: string | undefined, key: ByteString | undefined): void {
     const what = module === undefined ? 'is an array' : `contains data from the module '${module}'`;
     const { skipModules, skipOption = 'set skipModules, or pass --skip-modules to tidelock serve' } =
       this.#options;
     if (skipModules !== true)
-      throw this.#reader.damage(
-        `${key === undefined ? 'the file' : `the key ${quoted(key)}`} ${what}, which tidelock does not support. To load everything else, ${skipOption}`,
+      throw this.#reader.corruptionError(
+        `${key === undefined ? 'the file' : `the key ${quoteKey(key)}`} ${what}, which tidelock does not support. To load everything else, ${skipOption}`,
       );
     if (module === undefined) this.#visitor.dropped?.('arrays', key);
     else this.#visitor.module?.(module, key);
@@ -364,13 +373,13 @@ export class RdbParser {
   #finish(): void {
     const reader = this.#reader;
     const end = reader.position;
-    if (this.#version >= CHECKSUM_SINCE) {
-      const stored = reader.raw(CHECKSUM_LENGTH);
+    if (this.#version >= FIRST_VERSION_WITH_CHECKSUM) {
+      const stored = reader.readRaw(CHECKSUM_LENGTH);
       this.#crc.update(this.#content.subarray(0, end));
       if (this.#options.checksum !== false && !isZero(stored) && !this.#crc.digest().equals(stored))
-        throw new RdbDamage(
+        throw new RdbCorruptionError(
           'checksum mismatch: the file is corrupt or was modified. Restore it from a backup',
-          reader.offset,
+          reader.fileOffset,
         );
     }
     this.#isComplete = true;
@@ -378,7 +387,7 @@ export class RdbParser {
   }
 }
 
-function quoted(key: ByteString): string {
+function quoteKey(key: ByteString): string {
   return JSON.stringify(toText(key));
 }
 

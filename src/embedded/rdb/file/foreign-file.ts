@@ -18,7 +18,7 @@ export function isGzip(start: Uint8Array): boolean {
 }
 
 /** Describes a file that isn't an RDB file, judging by its first bytes, for use in an error message. */
-export function describeForeign(start: Buffer): string {
+export function describeForeignFile(start: Buffer): string {
   if (start.every((byte) => byte === 0))
     return 'it starts with zeros, which can happen after a system crash. Restore it from a backup';
   const text = start.latin1Slice();

@@ -2,8 +2,8 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { BAD_DUMP_PAYLOAD } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { FOOTER_LENGTH, openPayload, sealPayload } from '../dump-payload.ts';
-import { RdbDamage } from '../rdb-damage.ts';
+import { appendPayloadFooter, FOOTER_LENGTH, verifyPayload } from '../dump-payload.ts';
+import { RdbCorruptionError } from '../rdb-damage.ts';
 import { OPCODE } from '../rdb-format.ts';
 import { RdbReader } from '../rdb-reader.ts';
 import { type RdbDialect, REDIS_7_0 } from '../rdb-version.ts';
@@ -24,21 +24,21 @@ export type LibraryWriter = (sources: Iterable<ByteString>) => ByteString;
  * Creates a writer. Reuse it if you write often: allocating its compression table takes longer than writing most
  * payloads.
  */
-export function libraryWriter(dialect?: RdbDialect): LibraryWriter {
+export function createLibraryWriter(dialect?: RdbDialect): LibraryWriter {
   const writer = new RdbWriter();
   return (sources) => {
     writer.reset();
     for (const source of sources) {
-      writer.byte(OPCODE.function);
+      writer.writeByte(OPCODE.function);
       writer.string(source);
     }
-    return sealPayload(writer.view(), dialect);
+    return appendPayloadFooter(writer.view(), dialect);
   };
 }
 
 /** Builds a single FUNCTION DUMP payload in the format of Redis 7.0. */
 export function writeLibraries(sources: Iterable<ByteString>): ByteString {
-  return libraryWriter()(sources);
+  return createLibraryWriter()(sources);
 }
 
 /**
@@ -48,7 +48,7 @@ export function writeLibraries(sources: Iterable<ByteString>): ByteString {
  * @throws ErrorReply if the payload is invalid
  */
 export function* readLibraries(payload: ByteString, dialect?: RdbDialect): Iterable<ByteString> {
-  const opened = openPayload(payload, dialect);
+  const opened = verifyPayload(payload, dialect);
   if (opened === undefined) throw BAD_DUMP_PAYLOAD;
   const reader = new RdbReader(opened.content);
   while (reader.remaining > FOOTER_LENGTH) {
@@ -57,7 +57,7 @@ export function* readLibraries(payload: ByteString, dialect?: RdbDialect): Itera
 }
 
 function readSource(reader: RdbReader, dialect = REDIS_7_0): ByteString {
-  const opcode = reader.byte();
+  const opcode = reader.readByte();
   if (opcode === OPCODE.functionOfCandidate && dialect.version > REDIS_7_0.version) throw PRE_GA_FORMAT;
   if (opcode === OPCODE.functionOfCandidate) return readPreGaLibrary(reader, readOrThrow);
   if (opcode !== OPCODE.function) throw NOT_A_FUNCTION;
@@ -68,7 +68,7 @@ function readOrThrow<Result>(what: string, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    if (!(error instanceof RdbDamage)) throw error;
+    if (!(error instanceof RdbCorruptionError)) throw error;
     throw new ErrorReply(`ERR Failed loading ${what}`);
   }
 }

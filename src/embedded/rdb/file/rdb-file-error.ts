@@ -1,5 +1,5 @@
 /** RdbFileError is in its own file so that it can be imported without loading the RDB parser. */
-import { RdbDamage } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-damage.ts';
 
 /**
  * Thrown when an RDB file can't be loaded, for example because it is missing, corrupt or from a newer Redis. The
@@ -16,6 +16,6 @@ export class RdbFileError extends Error {
     const isDirectory = (cause as NodeJS.ErrnoException).code === 'EISDIR';
     super(`cannot read ${file}: ${isDirectory ? 'it is a directory' : cause.message}`, { cause });
     this.file = file;
-    this.offset = cause instanceof RdbDamage ? cause.offset : undefined;
+    this.offset = cause instanceof RdbCorruptionError ? cause.offset : undefined;
   }
 }

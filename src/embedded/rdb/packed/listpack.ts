@@ -4,13 +4,13 @@
  * spell a 64-bit integer are stored as integers.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { textAt } from '../../../base/memory/latin1.ts';
-import { RdbDamage } from '../rdb-damage.ts';
+import { readLatin1 } from '../../../base/memory/latin1.ts';
+import { RdbCorruptionError } from '../rdb-damage.ts';
 
-const HEADER = 6;
-const END = 0xff;
+const HEADER_BYTES = 6;
+const END_MARKER = 0xff;
 /** The header contains this value instead of the item count if the count doesn't fit in 16 bits. */
-const UNCOUNTED = 0xffff;
+const UNKNOWN_COUNT = 0xffff;
 
 /** A listpack item: a string or an integer. */
 export type PackedItem = ByteString | number | bigint;
@@ -19,98 +19,100 @@ export type PackedItem = ByteString | number | bigint;
 export class ListpackReader {
   readonly #bytes: Buffer;
   /** The listpack's offset in the file, for error messages. */
-  readonly #offset: number;
-  #at = HEADER;
+  readonly #fileOffset: number;
+  #position = HEADER_BYTES;
 
-  /** @throws RdbDamage if the header or the terminator is invalid */
+  /** @throws RdbCorruptionError if the header or the terminator is invalid */
   constructor(content: Buffer, offset: number) {
     this.#bytes = content;
-    this.#offset = offset;
-    if (content.length <= HEADER || content.readUInt32LE(0) !== content.length)
+    this.#fileOffset = offset;
+    if (content.length <= HEADER_BYTES || content.readUInt32LE(0) !== content.length)
       throw this.#corruptionError('a listpack has the wrong length in its header');
-    if (content[content.length - 1] !== END) throw this.#corruptionError('a listpack has no terminator');
+    if (content[content.length - 1] !== END_MARKER)
+      throw this.#corruptionError('a listpack has no terminator');
   }
 
   get isAtEnd(): boolean {
-    return this.#at === this.#bytes.length - 1;
+    return this.#position === this.#bytes.length - 1;
   }
 
-  /** Reads the next item as a string. @throws RdbDamage if it is corrupt or there are no more items */
-  text(): ByteString {
-    const item = this.item();
+  /** Reads the next item as a string. @throws RdbCorruptionError if it is corrupt or there are no more items */
+  readString(): ByteString {
+    const item = this.readItem();
     return typeof item === 'string' ? item : bytes(String(item));
   }
 
-  /** Reads the next item as an integer. @throws RdbDamage if it is a string, corrupt or missing */
-  integer(): number | bigint {
-    const item = this.item();
+  /** Reads the next item as an integer. @throws RdbCorruptionError if it is a string, corrupt or missing */
+  readInteger(): number | bigint {
+    const item = this.readItem();
     if (typeof item === 'string')
       throw this.#corruptionError('expected an integer in a listpack, but found a string');
     return item;
   }
 
-  /** Reads the next item. @throws RdbDamage if it is corrupt or there are no more items */
-  item(): PackedItem {
-    const start = this.#at;
+  /** Reads the next item. @throws RdbCorruptionError if it is corrupt or there are no more items */
+  readItem(): PackedItem {
+    const start = this.#position;
     const first = this.#bytes[start] as number;
     if (start >= this.#bytes.length - 1) throw this.#corruptionError('a listpack is truncated');
     let item: PackedItem;
     if (first < 0x80) {
       item = first;
-      this.#at = start + 1;
-    } else if (first < 0xc0) item = this.#text(start + 1, first & 0x3f);
+      this.#position = start + 1;
+    } else if (first < 0xc0) item = this.#readStringAt(start + 1, first & 0x3f);
     else if (first < 0xe0) {
-      item = ((((first & 0x1f) << 8) | this.#byte(start + 1)) << 19) >> 19;
-      this.#at = start + 2;
-    } else if (first < 0xf0) item = this.#text(start + 2, ((first & 0x0f) << 8) | this.#byte(start + 1));
-    else item = this.#wide(first, start + 1);
-    this.#at += backLengthSize(this.#at - start);
-    if (this.#at >= this.#bytes.length)
+      item = ((((first & 0x1f) << 8) | this.#byteAt(start + 1)) << 19) >> 19;
+      this.#position = start + 2;
+    } else if (first < 0xf0)
+      item = this.#readStringAt(start + 2, ((first & 0x0f) << 8) | this.#byteAt(start + 1));
+    else item = this.#readWideItem(first, start + 1);
+    this.#position += backLengthSize(this.#position - start);
+    if (this.#position >= this.#bytes.length)
       throw this.#corruptionError('an item extends past the end of its listpack');
     return item;
   }
 
-  #wide(first: number, at: number): PackedItem {
+  #readWideItem(first: number, at: number): PackedItem {
     const content = this.#bytes;
-    const size = first === 0xf0 ? 4 : WIDTHS[first - 0xf1];
+    const size = first === 0xf0 ? 4 : INTEGER_WIDTHS[first - 0xf1];
     if (size === undefined) throw this.#corruptionError(`unknown listpack encoding ${first}`);
     if (at + size >= content.length)
       throw this.#corruptionError('an item extends past the end of its listpack');
-    if (first === 0xf0) return this.#text(at + 4, content.readUInt32LE(at));
-    this.#at = at + size;
+    if (first === 0xf0) return this.#readStringAt(at + 4, content.readUInt32LE(at));
+    this.#position = at + size;
     if (size < 8) return content.readIntLE(at, size);
     const value = content.readBigInt64LE(at);
     return value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
   }
 
-  #text(start: number, length: number): ByteString {
+  #readStringAt(start: number, length: number): ByteString {
     const end = start + length;
     if (end >= this.#bytes.length)
       throw this.#corruptionError('an item extends past the end of its listpack');
-    this.#at = end;
-    return textAt(this.#bytes, start, length);
+    this.#position = end;
+    return readLatin1(this.#bytes, start, length);
   }
 
-  #byte(at: number): number {
+  #byteAt(at: number): number {
     return this.#bytes[at] as number;
   }
 
-  #corruptionError(what: string): RdbDamage {
-    return new RdbDamage(what, this.#offset + this.#at);
+  #corruptionError(what: string): RdbCorruptionError {
+    return new RdbCorruptionError(what, this.#fileOffset + this.#position);
   }
 }
 
 /** The sizes in bytes of the integer encodings 0xF1 to 0xF4. */
-const WIDTHS = [2, 3, 4, 8] as const;
+const INTEGER_WIDTHS = [2, 3, 4, 8] as const;
 
-/** Returns all items as strings. @throws RdbDamage if the listpack is corrupt */
+/** Returns all items as strings. @throws RdbCorruptionError if the listpack is corrupt */
 export function readListpack(content: Buffer, offset: number): ByteString[] {
   const reader = new ListpackReader(content, offset);
   const items: ByteString[] = [];
-  while (!reader.isAtEnd) items.push(reader.text());
+  while (!reader.isAtEnd) items.push(reader.readString());
   const count = content.readUInt16LE(4);
-  if (count !== UNCOUNTED && count !== items.length)
-    throw new RdbDamage('a listpack has the wrong item count in its header', offset);
+  if (count !== UNKNOWN_COUNT && count !== items.length)
+    throw new RdbCorruptionError('a listpack has the wrong item count in its header', offset);
   return items;
 }
 

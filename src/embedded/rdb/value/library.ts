@@ -7,15 +7,15 @@ import { untilNul } from '../../../base/error-reply.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 
 /** Wraps the reading of each field, so that the caller can name the field in an error message. */
-export type ReadPart = <Result>(part: string, read: () => Result) => Result;
+export type FieldReadWrapper = <Result>(part: string, read: () => Result) => Result;
 
-const READ_DIRECTLY: ReadPart = (_part, read) => read();
+const READ_DIRECTLY: FieldReadWrapper = (_part, read) => read();
 
 /** Reads a library and returns its source in the current format, with the engine and name in a shebang line. */
-export function readPreGaLibrary(reader: RdbReader, readPart: ReadPart = READ_DIRECTLY): ByteString {
+export function readPreGaLibrary(reader: RdbReader, readPart: FieldReadWrapper = READ_DIRECTLY): ByteString {
   const name = readPart('library name', () => reader.string());
   const engine = readPart('engine name', () => reader.string());
-  const isDescribed = readPart('library description indicator', () => reader.length()) !== 0;
+  const isDescribed = readPart('library description indicator', () => reader.readLength()) !== 0;
   if (isDescribed) readPart('library description', () => reader.string());
   const body = readPart('library blob', () => reader.string());
   return bytes(`#!${untilNul(engine)} name=${untilNul(name)}\n${untilNul(body)}`);

@@ -8,7 +8,7 @@ export type RdbValue =
   | ByteString
   | RdbList
   | RdbSet
-  | RdbIntegers
+  | RdbIntset
   | RdbZSet
   | RdbHash
   | RdbStream
@@ -23,12 +23,12 @@ export interface RdbList {
 export interface RdbSet {
   readonly kind: 'set';
   readonly members: readonly ByteString[];
-  /** Whether the set was stored as a listpack. Intsets are decoded as `RdbIntegers` instead. */
+  /** Whether the set was stored as a listpack. Intsets are decoded as `RdbIntset` instead. */
   readonly isPacked: boolean;
 }
 
 /** A set that was stored as an intset. The members are in ascending order. */
-export interface RdbIntegers {
+export interface RdbIntset {
   readonly kind: 'intset';
   readonly members: readonly (number | bigint)[];
 }
@@ -73,12 +73,12 @@ export interface RdbStreamNode {
   /** Each entry's fields and values, alternating. Undefined for a deleted entry. */
   readonly fields: (readonly ByteString[] | undefined)[];
   /** The field names of the node's first entry. Entries with the same names store only their values. */
-  readonly names: readonly ByteString[];
+  readonly masterFields: readonly ByteString[];
   /** The size of the node's listpack. */
   readonly bytes: number;
 }
 
-export interface RdbPending {
+export interface RdbPendingEntry {
   readonly id: RdbStreamId;
   readonly deliveredAtMs: number;
   readonly deliveryCount: Uint64;
@@ -89,7 +89,7 @@ export interface RdbConsumer {
   readonly seenAtMs: number;
   /** When the consumer last received an entry. Undefined if it never has. */
   readonly activeAtMs: number | undefined;
-  readonly pending: readonly RdbPending[];
+  readonly pending: readonly RdbPendingEntry[];
 }
 
 export interface RdbGroup {
@@ -99,7 +99,7 @@ export interface RdbGroup {
   readonly entriesRead: Uint64 | undefined;
   readonly consumers: readonly RdbConsumer[];
   /** The pending entries without a consumer, in the order of their release by XNACK. */
-  readonly released: readonly RdbPending[];
+  readonly released: readonly RdbPendingEntry[];
 }
 
 /** A stream's state for `XADD IDMP`. */
@@ -142,7 +142,7 @@ export interface RdbVectorSet {
   readonly dimension: number;
   readonly precision: 'float' | 'byte' | 'bit';
   /** The number of links that a new element gets (the HNSW parameter M). */
-  readonly links: number;
+  readonly linksPerElement: number;
   readonly projection: { readonly inputs: number; readonly matrix: Buffer } | undefined;
   /** The elements, newest first. */
   readonly elements: readonly RdbVectorElement[];

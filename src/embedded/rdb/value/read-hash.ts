@@ -5,7 +5,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { readListpack } from '../packed/listpack.ts';
-import { TYPE } from '../rdb-format.ts';
+import { RDB_TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type { RdbHash } from './rdb-value.ts';
 
@@ -15,63 +15,65 @@ export type HashTemplates = Map<number, readonly ByteString[]>;
 /** Reads a hash that stores an expiry time with each field. */
 export function readExpiringHash(reader: RdbReader, type: number, isValkey: boolean): RdbHash {
   if (isValkey) return readValkeyHash(reader);
-  const earliestMs = type === TYPE.hashExpiring ? reader.int64() : 0;
+  const earliestMs = type === RDB_TYPE.hashExpiring ? reader.readInt64() : 0;
   const pairs: ByteString[] = [];
   const expiresAtMs: number[] = [];
-  for (let left = reader.count(3); left > 0; left--) {
-    const ttl = reader.length();
-    expiresAtMs.push(ttl === 0 || type !== TYPE.hashExpiring ? ttl : ttl + earliestMs - 1);
+  for (let left = reader.readCount(3); left > 0; left--) {
+    const ttl = reader.readLength();
+    expiresAtMs.push(ttl === 0 || type !== RDB_TYPE.hashExpiring ? ttl : ttl + earliestMs - 1);
     pairs.push(reader.string(), reader.string());
   }
-  return expiring(pairs, expiresAtMs, false);
+  return buildExpiringHash(pairs, expiresAtMs, false);
 }
 
 function readValkeyHash(reader: RdbReader): RdbHash {
   const pairs: ByteString[] = [];
   const expiresAtMs: number[] = [];
-  for (let left = reader.count(10); left > 0; left--) {
+  for (let left = reader.readCount(10); left > 0; left--) {
     pairs.push(reader.string(), reader.string());
-    expiresAtMs.push(Math.max(0, reader.int64()));
+    expiresAtMs.push(Math.max(0, reader.readInt64()));
   }
-  return expiring(pairs, expiresAtMs, false);
+  return buildExpiringHash(pairs, expiresAtMs, false);
 }
 
 /** Reads a hash stored as a listpack of (field, value, expiry time) triples. */
 export function readExpiringListpack(reader: RdbReader, type: number): RdbHash {
-  if (type === TYPE.hashListpackExpiring) reader.int64();
-  const content = reader.binary();
-  const items = readListpack(content, reader.offset - content.length);
-  if (items.length % 3 !== 0) throw reader.damage('a hash has a field without a value or an expiry');
+  if (type === RDB_TYPE.hashListpackExpiring) reader.readInt64();
+  const content = reader.readStringAsBuffer();
+  const items = readListpack(content, reader.fileOffset - content.length);
+  if (items.length % 3 !== 0) throw reader.corruptionError('a hash has a field without a value or an expiry');
   const pairs: ByteString[] = [];
   const expiresAtMs: number[] = [];
   for (let at = 0; at < items.length; at += 3) {
     pairs.push(items[at] as ByteString, items[at + 1] as ByteString);
     expiresAtMs.push(Number(parseInt64(items[at + 2] as ByteString) ?? 0));
   }
-  return expiring(pairs, expiresAtMs, true);
+  return buildExpiringHash(pairs, expiresAtMs, true);
 }
 
-function expiring(pairs: ByteString[], expiresAtMs: number[], isPacked: boolean): RdbHash {
+function buildExpiringHash(pairs: ByteString[], expiresAtMs: number[], isPacked: boolean): RdbHash {
   const isAny = expiresAtMs.some((atMs) => atMs !== 0);
   return { kind: 'hash', pairs, isPacked, ...(isAny && { fieldExpiresAtMs: expiresAtMs }) };
 }
 
 /** Reads a hash template, which consists of an ID and field names, and adds it to `templates`. */
 export function readHashTemplate(reader: RdbReader, templates: HashTemplates): void {
-  const id = reader.length();
-  templates.set(id, readStrings(reader, reader.count()));
+  const id = reader.readLength();
+  templates.set(id, readStrings(reader, reader.readCount()));
 }
 
 /** Reads a hash whose field names are in a template. */
 export function readTemplateHash(reader: RdbReader, type: number, templates: HashTemplates): RdbHash {
-  const isPacked = type === TYPE.hashTemplateListpack;
-  const content = isPacked ? reader.binary() : undefined;
-  const [id, ...packed] = content === undefined ? [] : readListpack(content, reader.offset - content.length);
-  const names = templates.get(isPacked ? Number(id) : reader.length());
-  if (names === undefined) throw reader.damage('a hash refers to a template that is not in the file');
+  const isPacked = type === RDB_TYPE.hashTemplateListpack;
+  const content = isPacked ? reader.readStringAsBuffer() : undefined;
+  const [id, ...packed] =
+    content === undefined ? [] : readListpack(content, reader.fileOffset - content.length);
+  const names = templates.get(isPacked ? Number(id) : reader.readLength());
+  if (names === undefined)
+    throw reader.corruptionError('a hash refers to a template that is not in the file');
   const values = isPacked ? packed : readStrings(reader, names.length);
   if (names.length !== values.length)
-    throw reader.damage('a hash has the wrong number of values for its template');
+    throw reader.corruptionError('a hash has the wrong number of values for its template');
   const pairs = names.flatMap((name, at) => [name, values[at] as ByteString]);
   return { kind: 'hash', pairs, isPacked };
 }

@@ -2,12 +2,12 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { checkHeapRoom } from '../../../base/memory/heap.ts';
 import { ListpackReader } from '../packed/listpack.ts';
-import { TYPE } from '../rdb-format.ts';
+import { RDB_TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type {
   RdbConsumer,
   RdbGroup,
-  RdbPending,
+  RdbPendingEntry,
   RdbProducers,
   RdbStream,
   RdbStreamId,
@@ -16,156 +16,179 @@ import type {
 
 type Uint64 = number | bigint;
 
-const DELETED = 1;
-const SAME_FIELDS = 2;
-const UINT64 = 2n ** 64n;
+const FLAG_DELETED = 1;
+const FLAG_SAME_FIELDS = 2;
+const UINT64_RANGE = 2n ** 64n;
 const ID_BYTES = 16;
 /** The heap size of a decoded pending entry. */
-const PENDING_BYTES = 250;
+const PENDING_ENTRY_HEAP_BYTES = 250;
 /** A decoded node is about ten times as large as a stored one, so a long stream isn't kept in that form. */
 const MAX_DECODED_NODES = 100;
 
 /** The features that later stream formats add to the original one. */
-interface Layout {
-  readonly counts: boolean;
-  readonly activeTime: boolean;
+interface StreamFormat {
+  readonly hasCounters: boolean;
+  readonly hasActiveTime: boolean;
   /** Whether the format stores producer IDs for idempotent XADD (Redis 8.6). */
-  readonly producers: boolean;
+  readonly hasProducers: boolean;
   /** Whether the format stores pending entries that a consumer has released (Redis 8.8). */
-  readonly released: boolean;
+  readonly hasReleasedEntries: boolean;
 }
 
-function layoutOf(type: number): Layout {
+function streamFormatOf(type: number): StreamFormat {
   return {
-    counts: type !== TYPE.stream,
-    activeTime: type >= TYPE.stream3,
-    producers: type >= TYPE.stream4,
-    released: type >= TYPE.stream5,
+    hasCounters: type !== RDB_TYPE.stream,
+    hasActiveTime: type >= RDB_TYPE.stream3,
+    hasProducers: type >= RDB_TYPE.stream4,
+    hasReleasedEntries: type >= RDB_TYPE.stream5,
   };
 }
 
-/** @throws RdbDamage */
+/** @throws RdbCorruptionError */
 export function readStream(reader: RdbReader, type: number): RdbStream {
-  const layout = layoutOf(type);
+  const layout = streamFormatOf(type);
   const nodes: (() => RdbStreamNode)[] = [];
-  for (let left = reader.count(2); left > 0; left--)
+  for (let left = reader.readCount(2); left > 0; left--)
     nodes.push(readNode(reader, nodes.length < MAX_DECODED_NODES));
-  reader.uint64(); // Skip the entry count, which can be derived from the nodes.
+  reader.readUint64(); // Skip the entry count, which can be derived from the nodes.
   const lastId = readId(reader);
-  if (layout.counts) readId(reader); // Skip the ID of the first entry, which can be derived from the nodes.
-  const counters = layout.counts
-    ? { maxDeletedId: readId(reader), entriesAdded: reader.uint64() }
+  if (layout.hasCounters) readId(reader); // Skip the ID of the first entry, which can be derived from the nodes.
+  const counters = layout.hasCounters
+    ? { maxDeletedId: readId(reader), entriesAdded: reader.readUint64() }
     : undefined;
   const groups: RdbGroup[] = [];
-  for (let left = reader.count(5); left > 0; left--) groups.push(readGroup(reader, layout));
-  const producers = layout.producers ? readProducers(reader) : undefined;
+  for (let left = reader.readCount(5); left > 0; left--) groups.push(readGroup(reader, layout));
+  const producers = layout.hasProducers ? readProducers(reader) : undefined;
   return { kind: 'stream', nodes, lastId, counters, groups, producers };
 }
 
 function readId(reader: RdbReader): RdbStreamId {
-  return { ms: reader.uint64(), seq: reader.uint64() };
+  return { ms: reader.readUint64(), seq: reader.readUint64() };
 }
 
 function readRawId(reader: RdbReader): RdbStreamId {
-  return { ms: reader.idHalf(), seq: reader.idHalf() };
+  return { ms: reader.readStreamIdPart(), seq: reader.readStreamIdPart() };
 }
 
 /** Checks a node. Unless `isKept`, only its bytes are kept, outside the heap, and it is decoded again on demand. */
 function readNode(reader: RdbReader, isKept: boolean): () => RdbStreamNode {
-  if (reader.length() !== ID_BYTES) throw reader.damage('a stream node has no ID');
+  if (reader.readLength() !== ID_BYTES) throw reader.corruptionError('a stream node has no ID');
   const first = readRawId(reader);
-  const content = reader.binary();
+  const content = reader.readStringAsBuffer();
   const node = decodeNode(reader, first, content);
   return isKept ? () => node : decodeNode.bind(undefined, reader, first, Buffer.from(content));
 }
 
 function decodeNode(reader: RdbReader, first: RdbStreamId, content: Buffer): RdbStreamNode {
-  const items = new ListpackReader(content, reader.offset - content.length);
-  const live = Number(items.integer());
-  const deleted = Number(items.integer());
-  const names: ByteString[] = [];
-  for (let left = Number(items.integer()); left > 0; left--) names.push(items.text());
-  items.integer(); // Skip the terminator that follows the field names.
-  const node = { ms: [], seq: [], fields: [], names, bytes: content.length } as RdbStreamNode;
+  const items = new ListpackReader(content, reader.fileOffset - content.length);
+  const live = Number(items.readInteger());
+  const deleted = Number(items.readInteger());
+  const masterFields: ByteString[] = [];
+  for (let left = Number(items.readInteger()); left > 0; left--) masterFields.push(items.readString());
+  items.readInteger(); // Skip the terminator that follows the field names.
+  const node = { ms: [], seq: [], fields: [], masterFields, bytes: content.length } as RdbStreamNode;
   while (!items.isAtEnd) readEntry(items, first, node);
   const found = node.fields.reduce((sum, fields) => sum + (fields === undefined ? 0 : 1), 0);
   if (found !== live || node.fields.length !== live + deleted || live === 0)
-    throw reader.damage('a stream node has the wrong entry count in its header');
+    throw reader.corruptionError('a stream node has the wrong entry count in its header');
   return node;
 }
 
 function readEntry(items: ListpackReader, first: RdbStreamId, node: RdbStreamNode): void {
-  const flags = Number(items.integer());
-  node.ms.push(plus(first.ms, items.integer()));
-  node.seq.push(plus(first.seq, items.integer()));
+  const flags = Number(items.readInteger());
+  node.ms.push(addUint64(first.ms, items.readInteger()));
+  node.seq.push(addUint64(first.seq, items.readInteger()));
   const fields: ByteString[] = [];
-  if ((flags & SAME_FIELDS) !== 0) for (const name of node.names) fields.push(name, items.text());
-  else for (let left = Number(items.integer()); left > 0; left--) fields.push(items.text(), items.text());
-  items.integer(); // Skip the entry's item count, which Redis uses to iterate in reverse.
-  node.fields.push((flags & DELETED) === 0 ? fields : undefined);
+  if ((flags & FLAG_SAME_FIELDS) !== 0)
+    for (const name of node.masterFields) fields.push(name, items.readString());
+  else
+    for (let left = Number(items.readInteger()); left > 0; left--)
+      fields.push(items.readString(), items.readString());
+  items.readInteger(); // Skip the entry's item count, which Redis uses to iterate in reverse.
+  node.fields.push((flags & FLAG_DELETED) === 0 ? fields : undefined);
 }
 
 /** Adds two 64-bit integers, wrapping around on overflow. */
-function plus(base: Uint64, step: Uint64): Uint64 {
+function addUint64(base: Uint64, step: Uint64): Uint64 {
   const sum = Number(base) + Number(step);
   if (sum >= 0 && sum <= Number.MAX_SAFE_INTEGER) return sum;
-  const exact = (BigInt(base) + BigInt(step) + UINT64) % UINT64;
+  const exact = (BigInt(base) + BigInt(step) + UINT64_RANGE) % UINT64_RANGE;
   return exact <= Number.MAX_SAFE_INTEGER ? Number(exact) : exact;
 }
 
-function readGroup(reader: RdbReader, layout: Layout): RdbGroup {
+function readGroup(reader: RdbReader, layout: StreamFormat): RdbGroup {
   const name = reader.string();
   const lastId = readId(reader);
-  const entriesRead = layout.counts ? reader.uint64() : undefined;
-  const pending = new Map<string, RdbPending>();
-  const pendingCount = reader.count(ID_BYTES + 9);
-  checkHeapRoom(pendingCount * PENDING_BYTES);
+  const entriesRead = layout.hasCounters ? reader.readUint64() : undefined;
+  const pending = new Map<string, RdbPendingEntry>();
+  const pendingCount = reader.readCount(ID_BYTES + 9);
+  checkHeapRoom(pendingCount * PENDING_ENTRY_HEAP_BYTES);
   for (let left = pendingCount; left > 0; left--) {
     const id = readRawId(reader);
-    pending.set(keyOf(id), { id, deliveredAtMs: reader.int64(), deliveryCount: reader.uint64() });
+    pending.set(streamIdKey(id), {
+      id,
+      deliveredAtMs: reader.readInt64(),
+      deliveryCount: reader.readUint64(),
+    });
   }
   const consumers: RdbConsumer[] = [];
-  for (let left = reader.count(10); left > 0; left--) consumers.push(readConsumer(reader, layout, pending));
-  const released = layout.released ? takePending(reader, pending) : [];
-  if (pending.size > 0) throw reader.damage('a pending entry has no consumer');
+  for (let left = reader.readCount(10); left > 0; left--)
+    consumers.push(readConsumer(reader, layout, pending));
+  const released = layout.hasReleasedEntries ? takePendingEntries(reader, pending) : [];
+  if (pending.size > 0) throw reader.corruptionError('a pending entry has no consumer');
   return { name, lastId, entriesRead, consumers, released };
 }
 
 /** Reads a consumer. Its pending entries are removed from `ofGroup`, because each entry has only one consumer. */
-function readConsumer(reader: RdbReader, layout: Layout, ofGroup: Map<string, RdbPending>): RdbConsumer {
+function readConsumer(
+  reader: RdbReader,
+  layout: StreamFormat,
+  ofGroup: Map<string, RdbPendingEntry>,
+): RdbConsumer {
   const name = reader.string();
-  const seenAtMs = reader.int64();
-  const activeAtMs = layout.activeTime ? reader.int64() : seenAtMs;
-  const pending = takePending(reader, ofGroup);
+  const seenAtMs = reader.readInt64();
+  const activeAtMs = layout.hasActiveTime ? reader.readInt64() : seenAtMs;
+  const pending = takePendingEntries(reader, ofGroup);
   return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending };
 }
 
 /** Reads a list of IDs, and moves their pending entries from `ofGroup` to the result. */
-function takePending(reader: RdbReader, ofGroup: Map<string, RdbPending>): readonly RdbPending[] {
-  const pending: RdbPending[] = [];
-  for (let left = reader.count(ID_BYTES); left > 0; left--) {
-    const key = keyOf(readRawId(reader));
+function takePendingEntries(
+  reader: RdbReader,
+  ofGroup: Map<string, RdbPendingEntry>,
+): readonly RdbPendingEntry[] {
+  const pending: RdbPendingEntry[] = [];
+  for (let left = reader.readCount(ID_BYTES); left > 0; left--) {
+    const key = streamIdKey(readRawId(reader));
     const entry = ofGroup.get(key);
-    if (entry === undefined) throw reader.damage("a consumer's pending entry is missing from its group");
+    if (entry === undefined)
+      throw reader.corruptionError("a consumer's pending entry is missing from its group");
     ofGroup.delete(key);
     pending.push(entry);
   }
   return pending;
 }
 
-function keyOf({ ms, seq }: RdbStreamId): string {
+function streamIdKey({ ms, seq }: RdbStreamId): string {
   return `${ms}-${seq}`;
 }
 
 function readProducers(reader: RdbReader): RdbProducers {
-  const durationSeconds = reader.length();
-  const maxSize = reader.length();
-  if (durationSeconds === 0 || maxSize === 0) throw reader.damage('a stream has an idempotency limit of 0');
+  const durationSeconds = reader.readLength();
+  const maxSize = reader.readLength();
+  if (durationSeconds === 0 || maxSize === 0)
+    throw reader.corruptionError('a stream has an idempotency limit of 0');
   const messages: RdbProducers['messages'][number][] = [];
-  for (let left = reader.count(2); left > 0; left--) {
+  for (let left = reader.readCount(2); left > 0; left--) {
     const producer = reader.string();
-    for (let ids = reader.count(3); ids > 0; ids--)
+    for (let ids = reader.readCount(3); ids > 0; ids--)
       messages.push([producer, reader.string(), readId(reader)]);
   }
-  return { durationSeconds, maxSize, messages, addedCount: reader.uint64(), duplicateCount: reader.uint64() };
+  return {
+    durationSeconds,
+    maxSize,
+    messages,
+    addedCount: reader.readUint64(),
+    duplicateCount: reader.readUint64(),
+  };
 }

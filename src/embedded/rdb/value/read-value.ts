@@ -5,13 +5,13 @@ import { readIntset } from '../packed/intset.ts';
 import { readListpack } from '../packed/listpack.ts';
 import { readZiplist } from '../packed/ziplist.ts';
 import { readZipmap } from '../packed/zipmap.ts';
-import { LAST_SHARED_TYPE, NODE, TYPE } from '../rdb-format.ts';
+import { LAST_SHARED_TYPE, QUICKLIST_CONTAINER, RDB_TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import { skipArray } from './array.ts';
 import { readModuleId, skipModuleItems } from './module.ts';
 import type { RdbHash, RdbList, RdbValue, RdbZSet } from './rdb-value.ts';
 import { type HashTemplates, readExpiringHash, readExpiringListpack, readTemplateHash } from './read-hash.ts';
-import { JSON_ENCODINGS, JSON_MODULE_NAME, readJson } from './read-json.ts';
+import { JSON_ENCODING_BY_VERSION, JSON_MODULE_NAME, readJson } from './read-json.ts';
 import { readStream } from './read-stream.ts';
 import { readVectorSet } from './read-vectors.ts';
 import { VECTOR_MODULE_NAME } from './vector-format.ts';
@@ -39,56 +39,64 @@ export class SkippedValue {
 }
 
 type Unpack = (content: Buffer, offset: number) => ByteString[];
-type Read = (reader: RdbReader, type: number, context: ValueContext) => RdbValue | SkippedValue;
+type ValueReader = (reader: RdbReader, type: number, context: ValueContext) => RdbValue | SkippedValue;
 
 function readPlainHash(reader: RdbReader): RdbValue {
-  return { kind: 'hash', pairs: readStrings(reader, 2 * reader.count(2)), isPacked: false };
+  return { kind: 'hash', pairs: readStrings(reader, 2 * reader.readCount(2)), isPacked: false };
 }
 
-const READERS: Readonly<Record<number, Read>> = {
-  [TYPE.string]: (reader) => reader.string(),
-  [TYPE.list]: (reader) => ({ kind: 'list', elements: readStrings(reader, reader.count()) }),
-  [TYPE.set]: (reader) => ({ kind: 'set', members: readStrings(reader, reader.count()), isPacked: false }),
-  [TYPE.zsetOfText]: (reader) => readZSet(reader, readTextScore),
-  [TYPE.zset]: (reader) => readZSet(reader, () => reader.double()),
-  [TYPE.hash]: readPlainHash,
-  [TYPE.hashTemplateDump]: readPlainHash,
-  [TYPE.module]: readModule,
-  [TYPE.hashZipmap]: (reader) => ({ kind: 'hash', pairs: readPacked(reader, readZipmap), isPacked: false }),
-  [TYPE.listZiplist]: (reader) => ({ kind: 'list', elements: readPacked(reader, readZiplist) }),
-  [TYPE.setIntset]: (reader) => {
-    const content = reader.binary();
-    return { kind: 'intset', members: readIntset(content, reader.offset - content.length) };
+const READERS: Readonly<Record<number, ValueReader>> = {
+  [RDB_TYPE.string]: (reader) => reader.string(),
+  [RDB_TYPE.list]: (reader) => ({ kind: 'list', elements: readStrings(reader, reader.readCount()) }),
+  [RDB_TYPE.set]: (reader) => ({
+    kind: 'set',
+    members: readStrings(reader, reader.readCount()),
+    isPacked: false,
+  }),
+  [RDB_TYPE.zsetOfText]: (reader) => readZSet(reader, readTextScore),
+  [RDB_TYPE.zset]: (reader) => readZSet(reader, () => reader.readDouble()),
+  [RDB_TYPE.hash]: readPlainHash,
+  [RDB_TYPE.hashTemplateDump]: readPlainHash,
+  [RDB_TYPE.module]: readModule,
+  [RDB_TYPE.hashZipmap]: (reader) => ({
+    kind: 'hash',
+    pairs: readPacked(reader, readZipmap),
+    isPacked: false,
+  }),
+  [RDB_TYPE.listZiplist]: (reader) => ({ kind: 'list', elements: readPacked(reader, readZiplist) }),
+  [RDB_TYPE.setIntset]: (reader) => {
+    const content = reader.readStringAsBuffer();
+    return { kind: 'intset', members: readIntset(content, reader.fileOffset - content.length) };
   },
-  [TYPE.zsetZiplist]: (reader) => packedZSet(reader, readZiplist),
-  [TYPE.zsetListpack]: (reader) => packedZSet(reader, readListpack),
-  [TYPE.hashZiplist]: (reader) => packedHash(reader, readZiplist),
-  [TYPE.hashListpack]: (reader) => packedHash(reader, readListpack),
-  [TYPE.hashTemplateListpackDump]: (reader) => packedHash(reader, readListpack),
-  [TYPE.listOfZiplists]: (reader) => readNodes(reader, () => readPacked(reader, readZiplist)),
-  [TYPE.listOfListpacks]: (reader) => readNodes(reader, () => readNode(reader)),
-  [TYPE.setListpack]: (reader) => ({
+  [RDB_TYPE.zsetZiplist]: (reader) => readPackedZSet(reader, readZiplist),
+  [RDB_TYPE.zsetListpack]: (reader) => readPackedZSet(reader, readListpack),
+  [RDB_TYPE.hashZiplist]: (reader) => readPackedHash(reader, readZiplist),
+  [RDB_TYPE.hashListpack]: (reader) => readPackedHash(reader, readListpack),
+  [RDB_TYPE.hashTemplateListpackDump]: (reader) => readPackedHash(reader, readListpack),
+  [RDB_TYPE.listOfZiplists]: (reader) => readQuicklist(reader, () => readPacked(reader, readZiplist)),
+  [RDB_TYPE.listOfListpacks]: (reader) => readQuicklist(reader, () => readQuicklistNode(reader)),
+  [RDB_TYPE.setListpack]: (reader) => ({
     kind: 'set',
     members: readPacked(reader, readListpack),
     isPacked: true,
   }),
-  [TYPE.hashExpiringPreGa]: (reader, type, { isValkey }) => readExpiringHash(reader, type, isValkey),
-  [TYPE.hashExpiring]: (reader, type) => readExpiringHash(reader, type, false),
-  [TYPE.hashListpackExpiringOfCandidate]: readExpiringListpack,
-  [TYPE.hashListpackExpiring]: readExpiringListpack,
-  [TYPE.hashTemplateListpack]: (reader, type, { templates }) => readTemplateHash(reader, type, templates),
-  [TYPE.hashTemplateArray]: (reader, type, { templates }) => readTemplateHash(reader, type, templates),
-  [TYPE.stream]: readStream,
-  [TYPE.stream2]: readStream,
-  [TYPE.stream3]: readStream,
-  [TYPE.stream4]: readStream,
-  [TYPE.stream5]: readStream,
-  [TYPE.array]: readArray,
+  [RDB_TYPE.hashExpiringPreGa]: (reader, type, { isValkey }) => readExpiringHash(reader, type, isValkey),
+  [RDB_TYPE.hashExpiring]: (reader, type) => readExpiringHash(reader, type, false),
+  [RDB_TYPE.hashListpackExpiringOfCandidate]: readExpiringListpack,
+  [RDB_TYPE.hashListpackExpiring]: readExpiringListpack,
+  [RDB_TYPE.hashTemplateListpack]: (reader, type, { templates }) => readTemplateHash(reader, type, templates),
+  [RDB_TYPE.hashTemplateArray]: (reader, type, { templates }) => readTemplateHash(reader, type, templates),
+  [RDB_TYPE.stream]: readStream,
+  [RDB_TYPE.stream2]: readStream,
+  [RDB_TYPE.stream3]: readStream,
+  [RDB_TYPE.stream4]: readStream,
+  [RDB_TYPE.stream5]: readStream,
+  [RDB_TYPE.array]: readArray,
 };
 
 /** Error messages for the types that we recognise but can't load. */
 const UNSUPPORTED_TYPE_ERRORS: Readonly<Record<number, string>> = {
-  [TYPE.moduleOld]: 'module data from a Redis 4.0 release candidate can be neither loaded nor skipped',
+  [RDB_TYPE.moduleOld]: 'module data from a Redis 4.0 release candidate can be neither loaded nor skipped',
 };
 
 const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
@@ -100,12 +108,12 @@ export function isValueType(type: number, isValkey: boolean): boolean {
   return IS_VALUE_TYPE[type] === 1 && (!isValkey || type <= LAST_SHARED_TYPE);
 }
 
-/** Reads a value with the given type byte. @throws RdbDamage if it is corrupt or unsupported */
+/** Reads a value with the given type byte. @throws RdbCorruptionError if it is corrupt or unsupported */
 export function readValue(reader: RdbReader, type: number, context: ValueContext): RdbValue | SkippedValue {
-  if (type === TYPE.string) return reader.string();
+  if (type === RDB_TYPE.string) return reader.string();
   const read = isValueType(type, context.isValkey) ? READERS[type] : undefined;
   if (read !== undefined) return read(reader, type, context);
-  throw reader.damage(UNSUPPORTED_TYPE_ERRORS[type] ?? `unknown value type ${type}`);
+  throw reader.corruptionError(UNSUPPORTED_TYPE_ERRORS[type] ?? `unknown value type ${type}`);
 }
 
 function readStrings(reader: RdbReader, count: number): ByteString[] {
@@ -115,24 +123,24 @@ function readStrings(reader: RdbReader, count: number): ByteString[] {
 }
 
 function readPacked(reader: RdbReader, unpack: Unpack): ByteString[] {
-  const content = reader.binary();
-  return unpack(content, reader.offset - content.length);
+  const content = reader.readStringAsBuffer();
+  return unpack(content, reader.fileOffset - content.length);
 }
 
-function packedHash(reader: RdbReader, unpack: Unpack): RdbHash {
+function readPackedHash(reader: RdbReader, unpack: Unpack): RdbHash {
   const pairs = readPacked(reader, unpack);
-  if (pairs.length % 2 !== 0) throw reader.damage('a hash has a field without a value');
+  if (pairs.length % 2 !== 0) throw reader.corruptionError('a hash has a field without a value');
   return { kind: 'hash', pairs, isPacked: true };
 }
 
-function packedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
+function readPackedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
   const items = readPacked(reader, unpack);
-  if (items.length % 2 !== 0) throw reader.damage('a sorted set has a member without a score');
+  if (items.length % 2 !== 0) throw reader.corruptionError('a sorted set has a member without a score');
   const members: ByteString[] = [];
   const scores: number[] = [];
   for (let at = 0; at < items.length; at += 2) {
     members.push(items[at] as ByteString);
-    scores.push(scoreOf(items[at + 1] as ByteString, reader));
+    scores.push(parseScore(items[at + 1] as ByteString, reader));
   }
   return { kind: 'zset', members, scores, isPacked: true };
 }
@@ -140,10 +148,10 @@ function packedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
 function readZSet(reader: RdbReader, readScore: (reader: RdbReader) => number): RdbZSet {
   const members: ByteString[] = [];
   const scores: number[] = [];
-  for (let left = reader.count(2); left > 0; left--) {
+  for (let left = reader.readCount(2); left > 0; left--) {
     members.push(reader.string());
     const score = readScore(reader);
-    if (Number.isNaN(score)) throw reader.damage('a sorted set has a score that is not a number');
+    if (Number.isNaN(score)) throw reader.corruptionError('a sorted set has a score that is not a number');
     scores.push(score);
   }
   return { kind: 'zset', members, scores, isPacked: false };
@@ -160,26 +168,27 @@ const SPECIAL_SCORES: Readonly<Record<number, number>> = {
 };
 
 function readTextScore(reader: RdbReader): number {
-  const length = reader.byte();
-  return SPECIAL_SCORES[length] ?? scoreOf(bytes(reader.raw(length).latin1Slice()), reader);
+  const length = reader.readByte();
+  return SPECIAL_SCORES[length] ?? parseScore(bytes(reader.readRaw(length).latin1Slice()), reader);
 }
 
-function scoreOf(text: ByteString, reader: RdbReader): number {
+function parseScore(text: ByteString, reader: RdbReader): number {
   const score = parseDouble(text);
-  if (score === undefined) throw reader.damage('a sorted set has a score that is not a number');
+  if (score === undefined) throw reader.corruptionError('a sorted set has a score that is not a number');
   return score;
 }
 
-function readNodes(reader: RdbReader, read: () => readonly ByteString[]): RdbList {
+function readQuicklist(reader: RdbReader, read: () => readonly ByteString[]): RdbList {
   const elements: ByteString[] = [];
-  for (let left = reader.count(2); left > 0; left--) for (const element of read()) elements.push(element);
+  for (let left = reader.readCount(2); left > 0; left--) for (const element of read()) elements.push(element);
   return { kind: 'list', elements };
 }
 
-function readNode(reader: RdbReader): readonly ByteString[] {
-  const container = reader.length();
-  if (container === NODE.plain) return [bytes(reader.binary().latin1Slice())];
-  if (container !== NODE.packed) throw reader.damage(`unknown list node type ${container}`);
+function readQuicklistNode(reader: RdbReader): readonly ByteString[] {
+  const container = reader.readLength();
+  if (container === QUICKLIST_CONTAINER.plain) return [bytes(reader.readStringAsBuffer().latin1Slice())];
+  if (container !== QUICKLIST_CONTAINER.packed)
+    throw reader.corruptionError(`unknown list node type ${container}`);
   return readPacked(reader, readListpack);
 }
 
@@ -190,7 +199,7 @@ function readArray(reader: RdbReader): SkippedValue {
 
 function readModule(reader: RdbReader): RdbValue | SkippedValue {
   const { name: module, version } = readModuleId(reader);
-  const jsonEncoding = module === JSON_MODULE_NAME ? JSON_ENCODINGS.get(version) : undefined;
+  const jsonEncoding = module === JSON_MODULE_NAME ? JSON_ENCODING_BY_VERSION.get(version) : undefined;
   if (jsonEncoding !== undefined) return readJson(reader, jsonEncoding);
   if (module === VECTOR_MODULE_NAME) return readVectorSet(reader);
   skipModuleItems(reader);

@@ -2,57 +2,60 @@
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type { RdbVectorElement, RdbVectorSet } from './rdb-value.ts';
-import { ELEMENT_VERSION, FLAG, ITEM, LINKS_UNIT, PRECISION } from './vector-format.ts';
+import { ELEMENT_VERSION_FLAG, FLAG, ITEM_TAG, LINKS_MULTIPLIER, PRECISION_CODE } from './vector-format.ts';
 
-/** Reads the data that follows the module ID. @throws RdbDamage if it is corrupt */
+/** Reads the data that follows the module ID. @throws RdbCorruptionError if it is corrupt */
 export function readVectorSet(reader: RdbReader): RdbVectorSet {
-  const items = new ItemReader(reader);
-  const dimension = items.count();
-  const size = items.count();
-  const form = items.count();
-  const precision = PRECISIONS.get(form % LINKS_UNIT);
-  if (precision === undefined) throw reader.damage('a vector set has an unknown quantization type');
-  const flags = items.count();
+  const items = new ModuleItemReader(reader);
+  const dimension = items.readSafeInteger();
+  const size = items.readSafeInteger();
+  const form = items.readSafeInteger();
+  const precision = PRECISION_BY_CODE.get(form % LINKS_MULTIPLIER);
+  if (precision === undefined) throw reader.corruptionError('a vector set has an unknown quantization type');
+  const flags = items.readSafeInteger();
   const projection =
-    (flags & FLAG.projection) === 0 ? undefined : { inputs: items.count(), matrix: items.binary() };
+    (flags & FLAG.projection) === 0 ? undefined : { inputs: items.readSafeInteger(), matrix: items.binary() };
   const elements: RdbVectorElement[] = [];
   for (let left = size; left > 0; left--) elements.push(readElement(items, (flags & FLAG.attributes) !== 0));
-  items.end();
+  items.expectEnd();
   return {
     kind: 'vectorset',
     dimension,
     precision,
-    links: Math.floor(form / LINKS_UNIT),
+    linksPerElement: Math.floor(form / LINKS_MULTIPLIER),
     projection,
     elements,
   };
 }
 
-const PRECISIONS = new Map(
-  (Object.keys(PRECISION) as (keyof typeof PRECISION)[]).map((name) => [PRECISION[name], name] as const),
-) as ReadonlyMap<number, keyof typeof PRECISION>;
+const PRECISION_BY_CODE = new Map(
+  (Object.keys(PRECISION_CODE) as (keyof typeof PRECISION_CODE)[]).map(
+    (name) => [PRECISION_CODE[name], name] as const,
+  ),
+) as ReadonlyMap<number, keyof typeof PRECISION_CODE>;
 
 /** Reads an element: its name, attributes and vector, then its HNSW node as a list of integers. */
-function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElement {
+function readElement(items: ModuleItemReader, hasAttributes: boolean): RdbVectorElement {
   const element = items.string();
   const attributes = hasAttributes ? items.string() : EMPTY;
   const vector = items.binary();
-  const end = items.count() + items.position;
-  const number = items.count();
-  const form = items.count();
-  const height = (form % ELEMENT_VERSION) + 1;
+  const end = items.readSafeInteger() + items.integerCount;
+  const number = items.readSafeInteger();
+  const form = items.readSafeInteger();
+  const height = (form % ELEMENT_VERSION_FLAG) + 1;
   const links: number[][] = [];
   // Each layer is stored as two counts followed by the layer's links. The newer format adds the distance to the
   // farthest link. The loop stops before the element's last integer, which contains two packed floats.
-  while (items.position < end - 1) {
-    const count = items.count();
-    items.count();
-    if (items.position + count >= end) throw items.damage('an element of a vector set has too many links');
-    links.push(Array.from({ length: count }, () => items.count()));
-    if (form >= ELEMENT_VERSION) items.unsigned();
+  while (items.integerCount < end - 1) {
+    const count = items.readSafeInteger();
+    items.readSafeInteger();
+    if (items.integerCount + count >= end)
+      throw items.corruptionError('an element of a vector set has too many links');
+    links.push(Array.from({ length: count }, () => items.readSafeInteger()));
+    if (form >= ELEMENT_VERSION_FLAG) items.unsigned();
   }
   if (links.length !== height)
-    throw items.damage('an element of a vector set has the wrong number of layers');
+    throw items.corruptionError('an element of a vector set has the wrong number of layers');
   const floats = new DataView(new ArrayBuffer(8));
   floats.setBigUint64(0, BigInt(items.unsigned()));
   return {
@@ -66,50 +69,51 @@ function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElemen
   };
 }
 
-class ItemReader {
+class ModuleItemReader {
   readonly #reader: RdbReader;
   /** How many integers have been read. */
-  position = 0;
+  integerCount = 0;
 
   constructor(reader: RdbReader) {
     this.#reader = reader;
   }
 
   unsigned(): number | bigint {
-    this.#expect(ITEM.unsigned);
-    this.position++;
-    return this.#reader.uint64();
+    this.#expect(ITEM_TAG.unsigned);
+    this.integerCount++;
+    return this.#reader.readUint64();
   }
 
   /**
    * Reads an integer that must fit in a JavaScript number. Use `unsigned` for the 64-bit integers that contain packed
    * floats.
    */
-  count(): number {
+  readSafeInteger(): number {
     const value = this.unsigned();
-    if (typeof value === 'bigint') throw this.damage('a vector set has a count that is too large');
+    if (typeof value === 'bigint') throw this.corruptionError('a vector set has a count that is too large');
     return value;
   }
 
   string(): ByteString {
-    this.#expect(ITEM.string);
+    this.#expect(ITEM_TAG.string);
     return this.#reader.string();
   }
 
   binary(): Buffer {
-    this.#expect(ITEM.string);
-    return this.#reader.binary();
+    this.#expect(ITEM_TAG.string);
+    return this.#reader.readStringAsBuffer();
   }
 
-  end(): void {
-    this.#expect(ITEM.end);
+  expectEnd(): void {
+    this.#expect(ITEM_TAG.end);
   }
 
-  damage(what: string): Error {
-    return this.#reader.damage(what);
+  corruptionError(what: string): Error {
+    return this.#reader.corruptionError(what);
   }
 
   #expect(item: number): void {
-    if (this.#reader.length() !== item) throw this.damage('a vector set contains an item of the wrong type');
+    if (this.#reader.readLength() !== item)
+      throw this.corruptionError('a vector set contains an item of the wrong type');
   }
 }

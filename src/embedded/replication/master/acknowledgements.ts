@@ -5,16 +5,16 @@ import { Block, type Outcome } from '../../core/command/outcome.ts';
 import type { Executor } from '../../core/run/executor.ts';
 
 /** How far a client's writes have been replicated. */
-export interface Progress {
+export interface WaitProgress {
   /** The reply that WAIT or WAITAOF would return if it stopped waiting now. */
   readonly reply: Reply;
-  readonly isEnough: boolean;
+  readonly isSatisfied: boolean;
 }
 
 export interface WaitCondition {
   /** How long the client waits, in milliseconds. With 0, it waits forever. */
   readonly timeoutMs: number;
-  readonly look: () => Progress;
+  readonly checkProgress: () => WaitProgress;
 }
 
 interface PendingWait extends WaitCondition {
@@ -22,7 +22,7 @@ interface PendingWait extends WaitCondition {
   readonly block: Block;
 }
 
-export class Acknowledgements {
+export class AckWaiters {
   readonly #executor: Executor;
   #pending: readonly PendingWait[] = [];
 
@@ -39,13 +39,13 @@ export class Acknowledgements {
    * for their offsets.
    */
   wait(session: Session, condition: WaitCondition, request: () => void): Outcome {
-    const { timeoutMs, look } = condition;
-    const now = look();
-    if (now.isEnough) return now.reply;
+    const { timeoutMs, checkProgress } = condition;
+    const now = checkProgress();
+    if (now.isSatisfied) return now.reply;
     const block = new Block(
       [],
       timeoutMs,
-      () => look().reply,
+      () => checkProgress().reply,
       () => undefined,
     );
     this.#pending = [...this.#stillWaiting(), { ...condition, session, block }];
@@ -54,12 +54,12 @@ export class Acknowledgements {
   }
 
   /** Unblocks the clients whose condition is now met. Called after a replica's acknowledgement or a local fsync. */
-  check(): void {
+  unblockSatisfied(): void {
     if (this.#pending.length === 0) return;
     this.#pending = this.#stillWaiting();
-    for (const { session, look } of this.#pending) {
-      const { reply, isEnough } = look();
-      if (isEnough) this.#executor.endWait(session, reply);
+    for (const { session, checkProgress } of this.#pending) {
+      const { reply, isSatisfied } = checkProgress();
+      if (isSatisfied) this.#executor.endWait(session, reply);
     }
   }
 

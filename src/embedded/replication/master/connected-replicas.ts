@@ -13,8 +13,8 @@ import type { Outcome } from '../../core/command/outcome.ts';
 import type { FailoverOptions, Replicas, SyncRequest } from '../../core/port/replication.ts';
 import type { LocalLink } from '../replica/local-link.ts';
 import { addressOf, type ReplicaInfo } from '../state/info.ts';
-import type { Continuation } from '../stream/replication-stream.ts';
-import { Acknowledgements, type Progress, type WaitCondition } from './acknowledgements.ts';
+import type { ResyncPosition } from '../stream/replication-stream.ts';
+import { AckWaiters, type WaitCondition, type WaitProgress } from './acknowledgements.ts';
 import { type DemotableMaster, Failover } from './failover.ts';
 import { FullSync, type SyncSource } from './full-sync.ts';
 import { RemoteReplica } from './remote-replica.ts';
@@ -28,9 +28,9 @@ const GETACK = [bytes('REPLCONF'), bytes('GETACK'), bytes('*')];
 const CHECK_INTERVAL_MS = 1000;
 
 /** The engine that the replicas belong to. */
-export interface Owner
+export interface ReplicaOwner
   extends SyncSource,
-    Pick<DemotableMaster, 'isReplica' | 'offset' | 'handOver' | 'promote'> {
+    Pick<DemotableMaster, 'isReplica' | 'offset' | 'swapRolesWith' | 'promote'> {
   /** Whether the engine is a master, or a replica that is in sync with its master. */
   readonly isSynchronized: boolean;
   /** Called when the replication stream is turned on or off. */
@@ -40,7 +40,7 @@ export interface Owner
 }
 
 /** Handlers for the options that a replica sends with REPLCONF. */
-const SETTINGS: Readonly<Record<string, (replica: RemoteReplica, value: ByteString) => void>> = {
+const REPLCONF_HANDLERS: Readonly<Record<string, (replica: RemoteReplica, value: ByteString) => void>> = {
   'listening-port': (replica, value) => void (replica.announcedPort = integerArg(value)),
   'ip-address': (replica, value) => void (replica.announcedHost = value),
   'rdb-only': (replica, value) => void (replica.wantsSnapshotOnly = integerArg(value) === 1),
@@ -49,7 +49,7 @@ const SETTINGS: Readonly<Record<string, (replica: RemoteReplica, value: ByteStri
     if (parts === undefined) throw new ErrorReply('ERR Missing rdb-filter-only values');
     const unknown = parts.find((part) => toLower(part) !== 'functions');
     if (unknown !== undefined) throw new ErrorReply(`ERR Unsupported rdb-filter-only option: ${unknown}`);
-    replica.filter = parts.length === 0 ? 'nothing' : 'functions';
+    replica.snapshotFilter = parts.length === 0 ? 'nothing' : 'functions';
   },
   version: (replica, value) => {
     const [, version] = /^(\d+\.\d+)\.\d+$/.exec(value) ?? [];
@@ -63,11 +63,11 @@ const SETTINGS: Readonly<Record<string, (replica: RemoteReplica, value: ByteStri
 };
 
 export class ConnectedReplicas implements Replicas {
-  readonly #owner: Owner;
+  readonly #owner: ReplicaOwner;
   readonly #links = new Set<LocalLink>();
   /** The remote replicas, including clients that have sent REPLCONF but not PSYNC yet. */
   readonly #remotes = new Map<Session, RemoteReplica>();
-  readonly #acknowledgements: Acknowledgements;
+  readonly #ackWaiters: AckWaiters;
   readonly #failover: Failover;
   readonly #shutdownWait: ShutdownWait;
   readonly #fullSync: FullSync;
@@ -75,10 +75,10 @@ export class ConnectedReplicas implements Replicas {
   #pingedAtMs = 0;
   #lastReplicaLeftAtMs = 0;
 
-  constructor(owner: Owner) {
+  constructor(owner: ReplicaOwner) {
     this.#owner = owner;
-    this.#acknowledgements = new Acknowledgements(owner.core.executor);
-    this.#fullSync = new FullSync(owner, () => this.#attached('wait_bgsave'));
+    this.#ackWaiters = new AckWaiters(owner.core.executor);
+    this.#fullSync = new FullSync(owner, () => this.#remotesInState('wait_bgsave'));
     const all = (): readonly ReplicaInfo[] => this.all;
     const retiring: DemotableMaster = {
       core: owner.core,
@@ -92,7 +92,7 @@ export class ConnectedReplicas implements Replicas {
         return all();
       },
       requestAcknowledgements: () => this.#requestAcknowledgements(),
-      handOver: (address, answered) => owner.handOver(address, answered),
+      swapRolesWith: (address, answered) => owner.swapRolesWith(address, answered),
       promote: () => owner.promote(),
     };
     this.#failover = new Failover(retiring);
@@ -114,7 +114,7 @@ export class ConnectedReplicas implements Replicas {
         lagSeconds: Math.floor(lagMs / 1000),
       }),
     );
-    return [...local, ...this.#attached()];
+    return [...local, ...this.#remotesInState()];
   }
 
   /** Counts the replicas whose lag is low enough for `min-replicas-to-write`. */
@@ -131,12 +131,12 @@ export class ConnectedReplicas implements Replicas {
   }
 
   /** Returns the backlog after `point`, or undefined if the replica needs a full sync. It also turns the backlog on. */
-  continuationOf(point: Continuation | undefined): Buffer | undefined {
+  backlogSince(point: ResyncPosition | undefined): Buffer | undefined {
     const { stream, isReplica } = this.#owner;
-    const missing = stream.since(point);
-    stream.keep();
-    if (!isReplica) stream.write();
-    if (missing === undefined) stream.feed.beginReading();
+    const missing = stream.backlogSince(point);
+    stream.ensureBacklog();
+    if (!isReplica) stream.startWriting();
+    if (missing === undefined) stream.feed.markReaderStart();
     this.#owner.configured();
     return missing;
   }
@@ -144,53 +144,53 @@ export class ConnectedReplicas implements Replicas {
   /**
    * Turns the replication stream on after a restart, so that former replicas can resync partially when they reconnect.
    */
-  expect(): void {
-    this.#owner.stream.write();
+  enableStream(): void {
+    this.#owner.stream.startWriting();
     this.#owner.configured();
     this.#lastReplicaLeftAtMs = this.#owner.core.world.nowMs();
     this.#scheduleCheck();
   }
 
-  join(link: LocalLink): void {
+  addLink(link: LocalLink): void {
     this.#links.add(link);
-    this.#owner.stream.feed.add(link);
+    this.#owner.stream.feed.addFollower(link);
   }
 
-  leave(link: LocalLink): void {
+  removeLink(link: LocalLink): void {
     this.#links.delete(link);
-    this.#owner.stream.feed.remove(link);
+    this.#owner.stream.feed.removeFollower(link);
     this.#lastReplicaLeftAtMs = this.#owner.core.world.nowMs();
     this.#scheduleCheck();
   }
 
   /** Disconnects all replicas so that they resync, because the data or the replication ID has changed. */
-  disconnect(): void {
-    for (const { session } of this.#attached()) session.peer.close({ flush: false });
+  disconnectAll(): void {
+    for (const { session } of this.#remotesInState()) session.peer.close({ flush: false });
     for (const link of [...this.#links]) link.reconnect();
   }
 
-  acknowledged(): void {
-    this.#acknowledgements.check();
-    this.#failover.check();
-    this.#shutdownWait.check();
+  onAcknowledged(): void {
+    this.#ackWaiters.unblockSatisfied();
+    this.#failover.promoteIfCaughtUp();
+    this.#shutdownWait.resolveIfCaughtUp();
   }
 
   /**
    * Checks whether the clients that are waiting for acknowledgements can be unblocked. The check is deferred to a later
    * turn of the event loop, so this is safe to call while replies are being sent.
    */
-  acknowledgedSoon(): void {
-    if (this.#acknowledgements.hasPending) this.#owner.core.world.defer(() => this.#acknowledgements.check());
+  scheduleAckCheck(): void {
+    if (this.#ackWaiters.hasPending) this.#owner.core.world.defer(() => this.#ackWaiters.unblockSatisfied());
   }
 
   wait(session: Session, options: { readonly replicas: number; readonly timeoutMs: number }): Outcome {
     for (const link of this.#links) link.settle();
     const { replicationOffset } = session;
-    const look = (): Progress => {
-      const reply = this.#countAt(replicationOffset);
-      return { reply, isEnough: reply >= options.replicas };
+    const checkProgress = (): WaitProgress => {
+      const reply = this.#countCaughtUpTo(replicationOffset);
+      return { reply, isSatisfied: reply >= options.replicas };
     };
-    return this.#wait(session, { timeoutMs: options.timeoutMs, look });
+    return this.#wait(session, { timeoutMs: options.timeoutMs, checkProgress });
   }
 
   waitForDisks(session: Session, options: Parameters<Replicas['waitForDisks']>[1]): Outcome {
@@ -198,18 +198,18 @@ export class ConnectedReplicas implements Replicas {
     const { replicationOffset } = session;
     const { logSync } = this.#owner.core;
     const takenBytes = logSync.progress()?.appendedBytes ?? 0;
-    const look = (): Progress => {
+    const checkProgress = (): WaitProgress => {
       const isSynced = (logSync.progress()?.syncedBytes ?? -1) >= takenBytes;
       const online = this.all.filter(({ state }) => state === 'online');
       const count = online.filter(({ diskOffset }) => diskOffset >= replicationOffset).length;
-      const isEnough = (isSynced || !options.isLocal) && count >= options.replicas;
-      return { reply: [isSynced ? 1 : 0, count], isEnough };
+      const isSatisfied = (isSynced || !options.isLocal) && count >= options.replicas;
+      return { reply: [isSynced ? 1 : 0, count], isSatisfied };
     };
-    return this.#wait(session, { timeoutMs: options.timeoutMs, look });
+    return this.#wait(session, { timeoutMs: options.timeoutMs, checkProgress });
   }
 
   #wait(session: Session, condition: WaitCondition): Outcome {
-    return this.#acknowledgements.wait(session, condition, () => this.#requestAcknowledgements());
+    return this.#ackWaiters.wait(session, condition, () => this.#requestAcknowledgements());
   }
 
   configure(session: Session, args: readonly ByteString[]): Reply {
@@ -222,10 +222,10 @@ export class ConnectedReplicas implements Replicas {
         const hasDisk = isKeyword(args[i + 2], 'FACK') && i + 3 < args.length;
         const diskOffset = hasDisk ? integerArg(args[i + 3] as ByteString) : -1;
         this.#remotes.get(session)?.acknowledge(integerArg(value), diskOffset);
-        this.acknowledged();
+        this.onAcknowledged();
       }
       if (name === 'ack' || name === 'getack') return NO_REPLY;
-      const set = Object.hasOwn(SETTINGS, name) ? SETTINGS[name] : undefined;
+      const set = Object.hasOwn(REPLCONF_HANDLERS, name) ? REPLCONF_HANDLERS[name] : undefined;
       if (set === undefined) throw new ErrorReply(`ERR Unrecognized REPLCONF option: ${args[i]}`);
       set(this.#remoteOf(session), value);
     }
@@ -242,17 +242,17 @@ export class ConnectedReplicas implements Replicas {
     const replica = this.#remoteOf(session);
     if (replica.state !== 'handshake' || session.peer.send === undefined) return NO_REPLY;
     session.isReplica = true;
-    const missing = this.continuationOf(from);
-    stream.feed.sendTo(this.#send);
+    const missing = this.backlogSince(from);
+    stream.feed.setRemoteSender(this.#sendToRemotes);
     if (missing !== undefined) {
       core.stats.partialSyncs++;
       const length = `${missing.length} bytes of backlog`;
       core.log.write('notice', `Partial resynchronization request accepted. Sending ${length}.`);
-      replica.continue(stream.history.id, missing);
+      replica.acceptPartialResync(stream.history.id, missing);
     } else {
       if (from !== undefined && from.id !== '?') core.stats.refusedPartialSyncs++;
       core.stats.fullSyncs++;
-      replica.isSilent = from === undefined;
+      replica.usesLegacySync = from === undefined;
       replica.state = 'wait_bgsave';
       core.world.defer(() => void this.#fullSync.run());
     }
@@ -273,34 +273,34 @@ export class ConnectedReplicas implements Replicas {
   }
 
   stay(): boolean {
-    return this.#shutdownWait.stay();
+    return this.#shutdownWait.abort();
   }
 
   left(session: Session): void {
     if (!this.#remotes.delete(session) || !session.isReplica) return;
-    this.#shutdownWait.check();
-    if (this.#attached().length === 0) this.#owner.stream.feed.sendTo(undefined);
+    this.#shutdownWait.resolveIfCaughtUp();
+    if (this.#remotesInState().length === 0) this.#owner.stream.feed.setRemoteSender(undefined);
     this.#lastReplicaLeftAtMs = this.#owner.core.world.nowMs();
     this.#scheduleCheck();
   }
 
   close(): void {
-    this.#shutdownWait.stay();
+    this.#shutdownWait.abort();
     for (const link of [...this.#links]) link.cut();
     this.#checkTimer?.cancel();
   }
 
-  readonly #send = (part: Buffer): void => {
-    for (const replica of this.#remotes.values()) replica.take(part);
+  readonly #sendToRemotes = (part: Buffer): void => {
+    for (const replica of this.#remotes.values()) replica.sendOrBuffer(part);
   };
 
-  #countAt(offset: number): number {
+  #countCaughtUpTo(offset: number): number {
     return this.all.filter((replica) => replica.state === 'online' && replica.offset >= offset).length;
   }
 
   #requestAcknowledgements(): void {
     for (const link of this.#links) link.requestAcknowledgement();
-    if (this.#attached('online').length > 0)
+    if (this.#remotesInState('online').length > 0)
       this.#owner.stream.feed.writeControlCommand(GETACK, this.#owner.core.world.monotonicMs());
   }
 
@@ -312,7 +312,7 @@ export class ConnectedReplicas implements Replicas {
     return replica;
   }
 
-  #attached(state?: ReplicaInfo['state']): readonly (RemoteReplica & ReplicaInfo)[] {
+  #remotesInState(state?: ReplicaInfo['state']): readonly (RemoteReplica & ReplicaInfo)[] {
     return [...this.#remotes.values()].filter(
       (replica): replica is RemoteReplica & ReplicaInfo =>
         replica.state !== 'handshake' && (state === undefined || replica.state === state),
@@ -329,11 +329,11 @@ export class ConnectedReplicas implements Replicas {
     if (core.isClosed) return;
     const ttlMs = core.config['repl-backlog-ttl'] * 1000;
     const isAlone = this.#links.size === 0 && stream.history.backlog !== undefined && !this.#owner.isReplica;
-    if (this.#attached().length > 0)
+    if (this.#remotesInState().length > 0)
       this.#checkTimer = core.world.setTimer(() => this.#checkRemoteReplicas(), CHECK_INTERVAL_MS);
     else if (isAlone && ttlMs > 0)
       this.#checkTimer = core.world.setTimer(
-        () => this.#endStream(),
+        () => this.#disableStream(),
         this.#lastReplicaLeftAtMs + ttlMs - core.world.nowMs(),
       );
   }
@@ -342,11 +342,11 @@ export class ConnectedReplicas implements Replicas {
    * Turns off the replication stream and frees the backlog, because no replica has been connected for
    * `repl-backlog-ttl`.
    */
-  #endStream(): void {
+  #disableStream(): void {
     const { stream, isReplica } = this.#owner;
     if (isReplica) return;
     stream.stopWriting();
-    stream.history.end();
+    stream.history.freeBacklog();
     this.#owner.configured();
   }
 
@@ -354,9 +354,10 @@ export class ConnectedReplicas implements Replicas {
     const { core, stream, isReplica } = this.#owner;
     const nowMs = core.world.nowMs();
     const { 'repl-timeout': timeoutSeconds, 'repl-ping-replica-period': periodSeconds } = core.config;
-    for (const replica of this.#attached()) {
+    for (const replica of this.#remotesInState()) {
       if (replica.state === 'wait_bgsave') replica.send('\n');
-      const isLost = replica.state === 'online' && !replica.isSilent && replica.lagSeconds > timeoutSeconds;
+      const isLost =
+        replica.state === 'online' && !replica.usesLegacySync && replica.lagSeconds > timeoutSeconds;
       if (!isLost) continue;
       core.log.write(
         'warning',

@@ -8,15 +8,15 @@ import type { Core } from '../../core/core.ts';
 import type { FailoverOptions, ServerAddress } from '../../core/port/replication.ts';
 import type { ReplicaInfo } from '../state/info.ts';
 
-const NOT_RUNNING = new ErrorReply('ERR No failover in progress.');
-const RUNNING = new ErrorReply('ERR FAILOVER already in progress.');
-const IS_REPLICA = new ErrorReply('ERR FAILOVER is not valid when server is a replica.');
+const NO_FAILOVER_IN_PROGRESS = new ErrorReply('ERR No failover in progress.');
+const FAILOVER_IN_PROGRESS = new ErrorReply('ERR FAILOVER already in progress.');
+const INVALID_ON_REPLICA = new ErrorReply('ERR FAILOVER is not valid when server is a replica.');
 const NO_REPLICAS = new ErrorReply('ERR FAILOVER requires connected replicas.');
 const FORCE_NEEDS_OPTIONS = new ErrorReply(
   'ERR FAILOVER with force option requires both a timeout and target HOST and IP.',
 );
 const NO_SUCH_REPLICA = new ErrorReply('ERR FAILOVER target HOST and PORT is not a replica.');
-const NOT_ONLINE = new ErrorReply('ERR FAILOVER target replica is not online.');
+const TARGET_NOT_ONLINE = new ErrorReply('ERR FAILOVER target replica is not online.');
 
 /** The longest write pause, used if FAILOVER has no timeout. */
 const MAX_PAUSE_MS = 2 ** 31 - 1;
@@ -33,7 +33,7 @@ export interface DemotableMaster {
    * Promotes the replica at `to`, and makes this server a replica of the new master. `answered` is called with whether
    * the promotion was accepted.
    */
-  handOver(to: ServerAddress, answered: (hasAgreed: boolean) => void): void;
+  swapRolesWith(to: ServerAddress, answered: (hasAgreed: boolean) => void): void;
   /** Becomes a master again, because the failover was aborted. */
   promote(): void;
 }
@@ -43,7 +43,7 @@ export class Failover {
   state: 'no-failover' | 'waiting-for-sync' | 'failover-in-progress' = 'no-failover';
   readonly #node: DemotableMaster;
   #target: ServerAddress | undefined;
-  #deadline: Timer | undefined;
+  #timeoutTimer: Timer | undefined;
 
   constructor(node: DemotableMaster) {
     this.#node = node;
@@ -52,14 +52,14 @@ export class Failover {
   /** @throws ErrorReply if a failover isn't possible */
   start({ target, timeoutMs, isForced }: FailoverOptions): void {
     const { core, replicas } = this.#node;
-    if (this.state !== 'no-failover') throw RUNNING;
-    if (this.#node.isReplica) throw IS_REPLICA;
+    if (this.state !== 'no-failover') throw FAILOVER_IN_PROGRESS;
+    if (this.#node.isReplica) throw INVALID_ON_REPLICA;
     if (replicas.length === 0) throw NO_REPLICAS;
     if (isForced && (timeoutMs === 0 || target === undefined)) throw FORCE_NEEDS_OPTIONS;
     if (target !== undefined) {
-      const replica = replicas.find(({ address }) => isSame(address, target));
+      const replica = replicas.find(({ address }) => isSameAddress(address, target));
       if (replica === undefined) throw NO_SUCH_REPLICA;
-      if (replica.state !== 'online') throw NOT_ONLINE;
+      if (replica.state !== 'online') throw TARGET_NOT_ONLINE;
     }
     this.#target = target;
     this.state = 'waiting-for-sync';
@@ -67,10 +67,10 @@ export class Failover {
       timeoutMs: timeoutMs === 0 ? MAX_PAUSE_MS : timeoutMs,
       mode: 'write',
     });
-    if (timeoutMs > 0) this.#deadline = core.world.setTimer(() => this.#timeOut(isForced), timeoutMs);
+    if (timeoutMs > 0) this.#timeoutTimer = core.world.setTimer(() => this.#onTimeout(isForced), timeoutMs);
     core.world.defer(() => {
       this.#node.requestAcknowledgements();
-      this.check();
+      this.promoteIfCaughtUp();
     });
   }
 
@@ -78,48 +78,48 @@ export class Failover {
    * Starts promoting a suitable replica if one has caught up with this master. Called each time a replica acknowledges
    * its offset.
    */
-  check(): void {
+  promoteIfCaughtUp(): void {
     if (this.state !== 'waiting-for-sync') return;
     const { replicas, offset } = this.#node;
     const ready = replicas.find(
       (replica) =>
         replica.state === 'online' &&
         replica.offset >= offset &&
-        (this.#target === undefined || isSame(replica.address, this.#target)),
+        (this.#target === undefined || isSameAddress(replica.address, this.#target)),
     );
-    if (ready !== undefined) this.#handOver(ready.address);
+    if (ready !== undefined) this.#swapRolesWith(ready.address);
   }
 
   /** Aborts the failover, as FAILOVER ABORT does. @throws ErrorReply if none is in progress */
   abort(reason: string): void {
-    if (this.state === 'no-failover') throw NOT_RUNNING;
+    if (this.state === 'no-failover') throw NO_FAILOVER_IN_PROGRESS;
     this.#node.core.log.write('notice', `Aborting failover: ${reason}`);
     if (this.state === 'failover-in-progress') this.#node.promote();
-    this.#end();
+    this.#finish();
   }
 
-  #timeOut(isForced: boolean): void {
+  #onTimeout(isForced: boolean): void {
     if (this.state !== 'waiting-for-sync') return;
-    if (isForced && this.#target !== undefined) this.#handOver(this.#target);
+    if (isForced && this.#target !== undefined) this.#swapRolesWith(this.#target);
     else this.abort('Replica never caught up before timeout');
   }
 
-  #handOver(address: ServerAddress): void {
+  #swapRolesWith(address: ServerAddress): void {
     this.state = 'failover-in-progress';
-    this.#node.handOver(address, (hasAgreed) => {
+    this.#node.swapRolesWith(address, (hasAgreed) => {
       if (this.state !== 'failover-in-progress') return;
-      if (hasAgreed) this.#end();
+      if (hasAgreed) this.#finish();
       else this.abort('Failover target rejected psync request');
     });
   }
 
-  #end(): void {
+  #finish(): void {
     this.state = 'no-failover';
-    this.#deadline?.cancel();
+    this.#timeoutTimer?.cancel();
     this.#node.core.clients.endPause('failover');
   }
 }
 
-function isSame(a: ServerAddress, b: ServerAddress): boolean {
+function isSameAddress(a: ServerAddress, b: ServerAddress): boolean {
   return a.host === b.host && a.port === b.port;
 }

@@ -1,7 +1,7 @@
 /** Runs full syncs: sends one snapshot to all replicas that are waiting for one, and repeats while more are waiting. */
 import type { Core } from '../../core/core.ts';
 import { writeWithoutKeys } from '../../persistence/snapshot/rdb-form.ts';
-import { dialectFor } from '../../persistence/value/rdb-version.ts';
+import { dialectForReplica } from '../../persistence/value/rdb-version.ts';
 import type { ReplicationStream } from '../stream/replication-stream.ts';
 import type { RemoteReplica } from './remote-replica.ts';
 
@@ -13,23 +13,24 @@ export interface SyncSource {
 
 export class FullSync {
   readonly #source: SyncSource;
-  readonly #waiting: () => readonly RemoteReplica[];
+  readonly #getWaitingReplicas: () => readonly RemoteReplica[];
   #isRunning = false;
 
   constructor(origin: SyncSource, waiting: () => readonly RemoteReplica[]) {
     this.#source = origin;
-    this.#waiting = waiting;
+    this.#getWaitingReplicas = waiting;
   }
 
   async run(): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
-      while (this.#waiting().length > 0 && !this.#source.core.isClosed) {
-        for (const replica of this.#waiting())
-          if (replica.filter !== undefined) await this.#sendWithoutKeys(replica, replica.filter);
-        const [next] = this.#waiting();
-        if (next !== undefined) await this.#sendOnce(next.valkeyVersion);
+      while (this.#getWaitingReplicas().length > 0 && !this.#source.core.isClosed) {
+        for (const replica of this.#getWaitingReplicas())
+          if (replica.snapshotFilter !== undefined)
+            await this.#sendWithoutKeys(replica, replica.snapshotFilter);
+        const [next] = this.#getWaitingReplicas();
+        if (next !== undefined) await this.#sendSnapshot(next.valkeyVersion);
       }
     } finally {
       this.#isRunning = false;
@@ -39,18 +40,18 @@ export class FullSync {
   async #sendWithoutKeys(replica: RemoteReplica, contents: 'functions' | 'nothing'): Promise<void> {
     const { core, stream } = this.#source;
     replica.beginSnapshot(stream.history, core.world.randomName(20));
-    const dialect = dialectFor(core, replica.valkeyVersion);
+    const dialect = dialectForReplica(core, replica.valkeyVersion);
     await replica.sendSnapshotChunk(writeWithoutKeys(core, { contents, dialect }));
     replica.endSnapshot();
   }
 
   /** Sends one snapshot to all waiting replicas that need this RDB version. */
-  async #sendOnce(valkeyVersion: number | undefined): Promise<void> {
+  async #sendSnapshot(valkeyVersion: number | undefined): Promise<void> {
     const { core, stream } = this.#source;
     let replicas: readonly RemoteReplica[] = [];
     const begin = (): void => {
-      stream.feed.beginReading();
-      replicas = this.#waiting().filter((replica) => replica.valkeyVersion === valkeyVersion);
+      stream.feed.markReaderStart();
+      replicas = this.#getWaitingReplicas().filter((replica) => replica.valkeyVersion === valkeyVersion);
       const mark = core.world.randomName(20);
       for (const replica of replicas) replica.beginSnapshot(stream.history, mark);
     };

@@ -25,13 +25,13 @@ export class RemoteReplica {
   /** Whether the replica accepts a new replication ID in a partial resync (`capa psync2`). */
   supportsPsync2 = false;
   /** Whether the replica used the old SYNC command, and so never sends acknowledgements. */
-  isSilent = false;
+  usesLegacySync = false;
   /** Whether the client only wants a snapshot, as `redis-cli --rdb` does. */
   wantsSnapshotOnly = false;
   /** The replica's Valkey version. Undefined for Redis, which doesn't report its version. */
   valkeyVersion: number | undefined;
   /** Set if the client wants a snapshot without keys, containing only the functions or nothing at all. */
-  filter: 'functions' | 'nothing' | undefined;
+  snapshotFilter: 'functions' | 'nothing' | undefined;
   readonly #core: Core;
   /** The writes since the snapshot began, which are sent after it. */
   #bufferedWrites: Buffer[] = [];
@@ -67,7 +67,7 @@ export class RemoteReplica {
   }
 
   /** Sends part of the replication stream, or buffers it while the snapshot is being sent. */
-  take(bytes: Buffer): void {
+  sendOrBuffer(bytes: Buffer): void {
     if (this.state === 'online') this.send(bytes);
     if (this.state !== 'send_bulk') return;
     this.#bufferedWrites.push(bytes);
@@ -77,7 +77,7 @@ export class RemoteReplica {
   }
 
   /** Accepts a partial resync, and sends the missing part of the backlog. */
-  continue(id: string, missing: Buffer): void {
+  acceptPartialResync(id: string, missing: Buffer): void {
     this.send(this.supportsPsync2 ? `+CONTINUE ${id}\r\n` : '+CONTINUE\r\n');
     this.send(missing);
     this.#goOnline();
@@ -86,7 +86,7 @@ export class RemoteReplica {
   /** Starts a full sync with a snapshot at this replication ID and offset. */
   beginSnapshot({ id, offset }: { readonly id: string; readonly offset: number }, mark: string): void {
     this.state = 'send_bulk';
-    if (!this.isSilent) this.send(`+FULLRESYNC ${id} ${offset}\r\n`);
+    if (!this.usesLegacySync) this.send(`+FULLRESYNC ${id} ${offset}\r\n`);
     this.#eofMark = this.supportsEofMark ? mark : '';
     if (this.#eofMark !== '') this.send(`$EOF:${mark}\r\n`);
   }

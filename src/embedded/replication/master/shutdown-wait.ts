@@ -4,7 +4,7 @@ import type { DemotableMaster } from './failover.ts';
 export class ShutdownWait {
   readonly #node: DemotableMaster;
   /** The offset that every replica must reach. */
-  #offset = 0;
+  #targetOffset = 0;
   #resolve: ((isReady: boolean) => void) | undefined;
   #result: Promise<boolean> | undefined;
 
@@ -20,9 +20,9 @@ export class ShutdownWait {
   begin({ isNow }: { readonly isNow: boolean }): Promise<boolean> | undefined {
     if (this.#result !== undefined) return this.#result;
     const { core, offset } = this.#node;
-    this.#offset = offset;
+    this.#targetOffset = offset;
     const timeoutMs = core.config['shutdown-timeout'] * 1000;
-    if (isNow || timeoutMs === 0 || this.#isReady) return undefined;
+    if (isNow || timeoutMs === 0 || this.#areReplicasCaughtUp) return undefined;
     core.log.write('notice', 'Waiting for replicas before shutting down.');
     core.clients.startPause('shutdown', { timeoutMs, mode: 'write' });
     const timer = core.world.setTimer(() => this.#resolve?.(true), timeoutMs, { keepsAlive: true });
@@ -39,18 +39,18 @@ export class ShutdownWait {
   }
 
   /** Called when a replica has acknowledged an offset or disconnected. */
-  check(): void {
-    if (this.#resolve !== undefined && this.#isReady) this.#resolve(true);
+  resolveIfCaughtUp(): void {
+    if (this.#resolve !== undefined && this.#areReplicasCaughtUp) this.#resolve(true);
   }
 
   /** Aborts the shutdown. Returns false if none was in progress. */
-  stay(): boolean {
+  abort(): boolean {
     const wasLeaving = this.#resolve !== undefined;
     this.#resolve?.(false);
     return wasLeaving;
   }
 
-  get #isReady(): boolean {
-    return this.#node.replicas.every(({ offset }) => offset >= this.#offset);
+  get #areReplicasCaughtUp(): boolean {
+    return this.#node.replicas.every(({ offset }) => offset >= this.#targetOffset);
   }
 }

@@ -13,13 +13,13 @@ const OUT_OF_MEMORY =
   "the master's data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)";
 
 /** Thrown when a write from the master can't be applied, so that only a full resync can make the replica equal again. */
-export class Divergence extends Error {}
+export class DivergenceError extends Error {}
 
 export class Applier {
   readonly #core: Core;
   #session: Session;
   /** The database that the master selected last. */
-  #selected = ANY_DATABASE;
+  #selectedDatabase = ANY_DATABASE;
   /** The first failure in the command or transaction that is being applied. */
   #failure: string | undefined;
 
@@ -48,7 +48,7 @@ export class Applier {
   }
 
   set database(index: number) {
-    this.#selected = index;
+    this.#selectedDatabase = index;
     this.#session.db = this.#core.keyspace.databases[index] ?? this.#session.db;
   }
 
@@ -61,11 +61,11 @@ export class Applier {
     const { memory, executor, keyspace } = this.#core;
     this.#failure = undefined;
     const unit: QueuedCommand[] = [];
-    let selected = this.#selected;
+    let selected = this.#selectedDatabase;
     for (const { db, argv } of group) {
       if (db >= keyspace.databases.length)
-        throw new Divergence(`the master wrote to database ${db} (increase the databases setting)`);
-      if (db !== selected && db !== ANY_DATABASE) unit.push(this.#request('SELECT', String(db)));
+        throw new DivergenceError(`the master wrote to database ${db} (increase the databases setting)`);
+      if (db !== selected && db !== ANY_DATABASE) unit.push(this.#buildCommand('SELECT', String(db)));
       if (db !== ANY_DATABASE) selected = db;
       const found = this.#core.commands.findByOriginalName(argv[0] as string);
       const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
@@ -75,17 +75,17 @@ export class Applier {
       else unit.push({ command, argv: argv as Argv });
     }
     this.#throwIfDiverged();
-    this.#selected = selected;
+    this.#selectedDatabase = selected;
     this.#session.lastCommand = unit.at(-1)?.command.fullName ?? this.#session.lastCommand;
     this.#session.activeAtMs = this.#core.keyspace.idleClock * 1000;
     if (group.length > 1) this.#applyTransaction(unit);
-    else executor.apply(this.#session, unit, this.#failed);
+    else executor.apply(this.#session, unit, this.#onCommandError);
     this.#throwIfDiverged();
   }
 
   #throwIfDiverged(): void {
     if (this.#failure !== undefined && !this.#core.config['skip-unsupported-data'])
-      throw new Divergence(this.#failure);
+      throw new DivergenceError(this.#failure);
   }
 
   /**
@@ -94,13 +94,14 @@ export class Applier {
    */
   #applyTransaction(unit: QueuedCommand[]): void {
     const { executor } = this.#core;
-    if (unit[0]?.command.name === 'select') executor.apply(this.#session, unit.splice(0, 1), this.#failed);
-    this.#sendToMonitors(this.#request('MULTI'));
-    executor.apply(this.#session, unit, this.#failed);
-    this.#sendToMonitors(this.#request('EXEC'));
+    if (unit[0]?.command.name === 'select')
+      executor.apply(this.#session, unit.splice(0, 1), this.#onCommandError);
+    this.#sendToMonitors(this.#buildCommand('MULTI'));
+    executor.apply(this.#session, unit, this.#onCommandError);
+    this.#sendToMonitors(this.#buildCommand('EXEC'));
   }
 
-  #request(name: string, ...args: string[]): QueuedCommand {
+  #buildCommand(name: string, ...args: string[]): QueuedCommand {
     const command = this.#core.commands.findByOriginalName(name) as Command;
     return { command, argv: [bytes(name), ...args.map(bytes)] };
   }
@@ -111,7 +112,7 @@ export class Applier {
     observer.monitors.show({ session: this.#session, inScript: false }, command, argv);
   }
 
-  readonly #failed = (error: ErrorReply, argv: Argv): void =>
+  readonly #onCommandError = (error: ErrorReply, argv: Argv): void =>
     this.#warn(`the command '${argv[0]}' from the master failed: ${error.text}`);
 
   #warn(problem: string): void {

@@ -8,8 +8,8 @@ import type { EffectGroup } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { StreamPosition } from '../../core/port/replication.ts';
 import type { StreamUnit } from '../stream/feed.ts';
-import type { Continuation, ReplicationStream } from '../stream/replication-stream.ts';
-import { Applier, Divergence } from './applier.ts';
+import type { ReplicationStream, ResyncPosition } from '../stream/replication-stream.ts';
+import { Applier, DivergenceError } from './applier.ts';
 
 export class Follower {
   readonly core: Core;
@@ -34,8 +34,8 @@ export class Follower {
   }
 
   /** The replication ID and offset for a partial resync, or undefined if a full sync is needed. */
-  get continuation(): Continuation | undefined {
-    return this.#stream.end;
+  get resyncPosition(): ResyncPosition | undefined {
+    return this.#stream.currentPosition;
   }
 
   /** The database that the stream has selected. */
@@ -54,8 +54,8 @@ export class Follower {
   }
 
   /** Restores the replication ID and offset from a loaded snapshot, so that a partial resync is possible. */
-  resume(position: StreamPosition): void {
-    this.#stream.adopt(position);
+  restorePosition(position: StreamPosition): void {
+    this.#stream.adoptPosition(position);
     this.#applier.database = position.db;
   }
 
@@ -68,7 +68,7 @@ export class Follower {
       this.#applier.apply(unit.group);
     } catch (error) {
       this.applyError = (error as Error).message;
-      if (error instanceof Divergence) this.#leaveHistory();
+      if (error instanceof DivergenceError) this.#preventPartialResync();
       throw error;
     }
     this.applyError = undefined;
@@ -76,8 +76,8 @@ export class Follower {
   }
 
   /** Rules out a partial resync, also after a restart or a promotion, because part of a transaction may have been applied. */
-  #leaveHistory(): void {
-    this.#stream.restart();
+  #preventPartialResync(): void {
+    this.#stream.startNewHistory();
     this.#disconnectReplicas();
     this.core.log.write(
       'warning',
@@ -86,9 +86,9 @@ export class Follower {
   }
 
   /** Takes on the master's replication ID and offset after a full sync. */
-  adopt(point: Continuation): void {
+  adoptPosition(point: ResyncPosition): void {
     this.clearErrors();
-    this.#stream.adopt(point);
+    this.#stream.adoptPosition(point);
     this.core.persistence.get()?.dataReplaced();
     this.#disconnectReplicas();
   }
@@ -99,8 +99,8 @@ export class Follower {
   }
 
   /** Takes on the master's new replication ID after a partial resync. */
-  rename(id: string): void {
-    this.#stream.branch(id);
+  changeReplicationId(id: string): void {
+    this.#stream.shiftReplicationId(id);
     this.#disconnectReplicas();
   }
 
@@ -108,10 +108,10 @@ export class Follower {
    * Whether these writes must be applied promptly, because someone would notice them without sending a request:
    * subscribers, blocked clients, monitors, clients with tracking on, or this engine's own replicas.
    */
-  isObserved(group: EffectGroup): boolean {
+  needsPromptApply(group: EffectGroup): boolean {
     const { waiting, pubsub, keyspace, observer, tracking } = this.core;
     const { eventMask } = keyspace;
-    if (waiting.size > 0 || this.#stream.feed.isRead) return true;
+    if (waiting.size > 0 || this.#stream.feed.hasReaders) return true;
     if (observer.monitors.size > 0 || tracking.hasClients) return true;
     if (!pubsub.hasSubscribers) return false;
     return eventMask !== 0 || group.some(({ argv }) => /^s?publish$/i.test(argv[0] as string));

@@ -3,13 +3,13 @@ import { bytes } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import { addressOf } from '../state/info.ts';
-import type { Continuation } from '../stream/replication-stream.ts';
+import type { ResyncPosition } from '../stream/replication-stream.ts';
 import type { SocketInput } from './socket-input.ts';
 
 /** Matches the errors of a master that can't sync now, but may later. */
 const RETRYABLE_ERROR = /^-(NOMASTERLINK|LOADING)/;
 /** Matches the errors to PING that still show that the master is alive. */
-const ALIVE_ERROR = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
+const TOLERATED_PING_ERROR = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
 
 /**
  * The version that we report with REPLCONF. Valkey picks an RDB format that this version can read. Redis rejects the
@@ -26,22 +26,22 @@ export interface HandshakeOptions {
   readonly input: SocketInput;
   readonly send: (request: string) => void;
   /** The replication ID and offset from which the replica wants to continue. */
-  readonly from: Continuation | undefined;
+  readonly resyncPosition: ResyncPosition | undefined;
   /** Whether the other server is still a replica, and must first promote itself (PSYNC FAILOVER). */
   readonly isFailover: boolean;
 }
 
 /** @throws Error if the master rejects a step of the handshake */
 export async function performHandshake(core: Core, options: HandshakeOptions): Promise<PsyncReply> {
-  const { input, send, from, isFailover } = options;
+  const { input, send, resyncPosition, isFailover } = options;
   // Settings are already byte strings, so don't encode them again.
   const ask = (...words: readonly (string | number)[]): Promise<string> => {
     send(encodeRequest(words.map((word) => bytes(String(word)))));
-    return input.line();
+    return input.readLine();
   };
   const { masterauth, masteruser } = core.config;
   const alive = await ask('PING');
-  if (!alive.startsWith('+') && !ALIVE_ERROR.test(alive))
+  if (!alive.startsWith('+') && !TOLERATED_PING_ERROR.test(alive))
     throw new Error(`Error reply to PING from master: '${alive}'`);
   if (masterauth !== '') {
     const answer = await ask('AUTH', ...(masteruser === '' ? [] : [masteruser]), masterauth);
@@ -52,7 +52,7 @@ export async function performHandshake(core: Core, options: HandshakeOptions): P
     await ask('REPLCONF', 'ip-address', core.config['replica-announce-ip']);
   await ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
   await ask('REPLCONF', 'version', REPORTED_VERSION);
-  const position = from === undefined ? ['?', -1] : [from.id, from.offset + 1];
+  const position = resyncPosition === undefined ? ['?', -1] : [resyncPosition.id, resyncPosition.offset + 1];
   const answer = await ask('PSYNC', ...position, ...(isFailover ? ['FAILOVER'] : []));
   return readPsyncReply(answer, { isFailover, sync: () => send('SYNC\r\n') });
 }

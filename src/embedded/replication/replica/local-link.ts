@@ -9,28 +9,28 @@ import type { Core } from '../../core/core.ts';
 import type { ReplicaLink, ServerAddress } from '../../core/port/replication.ts';
 import type { LinkState, MasterSource } from '../state/master-source.ts';
 import type { LocalFollower, StreamUnit } from '../stream/feed.ts';
-import type { Continuation, ReplicationStream } from '../stream/replication-stream.ts';
+import type { ReplicationStream, ResyncPosition } from '../stream/replication-stream.ts';
 import { StreamReader } from '../stream/stream-reader.ts';
 import type { Follower } from './follower.ts';
 
 /** When the queue exceeds either of these limits, the writes are applied. */
-const MAX_WAITING_UNITS = 10_000;
-const MAX_WAITING_BYTES = 4 * 1024 * 1024;
+const MAX_QUEUED_UNITS = 10_000;
+const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
 /** If simulated lag holds back more than this, the replica is disconnected like one that reads too slowly. */
 const MAX_DELAYED_BYTES = 256 * 1024 * 1024;
 
 /** The master's side of a link. */
-export interface MasterEnd {
+export interface LocalMaster {
   readonly core: Core;
   readonly replicas: {
     /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
-    continuationOf(point: Continuation | undefined): Buffer | undefined;
-    join(link: LocalLink): void;
-    leave(link: LocalLink): void;
+    backlogSince(point: ResyncPosition | undefined): Buffer | undefined;
+    addLink(link: LocalLink): void;
+    removeLink(link: LocalLink): void;
     /** Called when a replica has applied more writes. */
-    acknowledged(): void;
+    onAcknowledged(): void;
     /** Like `acknowledged`, but deferred, so that it is safe to call while a command is running. */
-    acknowledgedSoon(): void;
+    scheduleAckCheck(): void;
   };
   readonly stream: ReplicationStream;
   /** If the master is itself a replica, applies the writes that it has received from its own master. */
@@ -40,12 +40,12 @@ export interface MasterEnd {
 export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower {
   readonly address: ServerAddress;
   readonly replica: Follower;
-  readonly master: MasterEnd;
-  #waiting: StreamUnit[] = [];
-  #waitingBytes = 0;
+  readonly master: LocalMaster;
+  #queue: StreamUnit[] = [];
+  #queuedBytes = 0;
   #lagMs = 0;
   #state: LinkState = 'connect';
-  #isEnded = false;
+  #isClosed = false;
   /** Set if the replica couldn't apply the master's writes. It then stays disconnected. */
   #hasApplyFailed = false;
   #isApplying = false;
@@ -56,14 +56,14 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
    * The time at which the link went down. It is read from the master's monotonic clock, so it can be compared with the
    * timestamps of the writes.
    */
-  #downAtMs: number;
+  #downAtMonotonicMs: number;
 
-  constructor(replica: Follower, master: MasterEnd, address: ServerAddress) {
+  constructor(replica: Follower, master: LocalMaster, address: ServerAddress) {
     this.replica = replica;
     this.master = master;
     this.address = address;
     this.downSinceMs = replica.core.world.nowMs();
-    this.#downAtMs = this.#nowMs;
+    this.#downAtMonotonicMs = this.#nowMs;
   }
 
   get from(): Core {
@@ -81,8 +81,8 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   get arrivedBytes(): number {
     const untilMs = this.#nowMs - this.#lagMs;
     return this.#lagMs === 0
-      ? this.#waitingBytes
-      : sizeOf(this.#waiting.filter(({ atMs }) => atMs <= untilMs));
+      ? this.#queuedBytes
+      : totalBytesOf(this.#queue.filter(({ atMs }) => atMs <= untilMs));
   }
 
   get lagMs(): number {
@@ -96,49 +96,49 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   lag(ms: number): void {
     if (!(ms >= 0)) throw new RangeError(`lag must be a non-negative number of milliseconds, got ${ms}`);
     this.#lagMs = ms;
-    this.#deliverSoon();
+    this.#scheduleDelivery();
   }
 
   cut(): void {
     if (!this.isUp) return;
     if (this.#isDelivering || this.#timer !== undefined) this.settle();
     const nowMs = this.#nowMs;
-    if (this.#lagMs > 0) this.#keep(this.#waiting.filter(({ atMs }) => atMs + this.#lagMs <= nowMs));
+    if (this.#lagMs > 0) this.#setQueue(this.#queue.filter(({ atMs }) => atMs + this.#lagMs <= nowMs));
     this.#state = 'connect';
     this.downSinceMs = this.master.core.world.nowMs();
-    this.#downAtMs = nowMs;
+    this.#downAtMonotonicMs = nowMs;
     this.#timer?.cancel();
-    this.master.replicas.leave(this);
+    this.master.replicas.removeLink(this);
   }
 
   heal(): void {
     const { core } = this.replica;
     const master = this.master.core;
-    if (this.isUp || this.#isEnded || this.#hasApplyFailed || master.isClosed || core.isClosed) return;
+    if (this.isUp || this.#isClosed || this.#hasApplyFailed || master.isClosed || core.isClosed) return;
     if (this.#wouldFormCycle) return;
     if (core.executor.isRunning || master.executor.isRunning) core.world.defer(() => this.heal());
     else this.#connect();
   }
 
-  take(unit: StreamUnit): void {
-    this.#waiting.push(unit);
-    this.#waitingBytes += unit.bytes.length;
-    if (this.#waiting.length > MAX_WAITING_UNITS || this.#waitingBytes > MAX_WAITING_BYTES) this.settle();
-    if (this.#waitingBytes > MAX_DELAYED_BYTES) this.cut();
-    else if (this.replica.isObserved(unit.group)) this.#deliverSoon();
+  enqueue(unit: StreamUnit): void {
+    this.#queue.push(unit);
+    this.#queuedBytes += unit.bytes.length;
+    if (this.#queue.length > MAX_QUEUED_UNITS || this.#queuedBytes > MAX_QUEUED_BYTES) this.settle();
+    if (this.#queuedBytes > MAX_DELAYED_BYTES) this.cut();
+    else if (this.replica.needsPromptApply(unit.group)) this.#scheduleDelivery();
   }
 
   settle(agoMs = 0): void {
     if (this.isUp) this.master.settle();
-    if (this.#waiting.length === 0 || this.#hasApplyFailed || this.#isApplying) return;
+    if (this.#queue.length === 0 || this.#hasApplyFailed || this.#isApplying) return;
     if (this.replica.core.executor.isRunning) return;
     const ageMs = Math.max(this.#lagMs, agoMs);
-    const lastMs = this.isUp ? this.#nowMs : this.#downAtMs;
+    const lastMs = this.isUp ? this.#nowMs : this.#downAtMonotonicMs;
     const untilMs = ageMs === 0 ? Number.POSITIVE_INFINITY : lastMs - ageMs;
     let count = 0;
     this.#isApplying = true;
     try {
-      for (const unit of this.#waiting) {
+      for (const unit of this.#queue) {
         if (unit.atMs > untilMs) break;
         this.replica.receive(unit);
         count++;
@@ -148,19 +148,19 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
       this.replica.core.log.write('warning', `Disconnected from the master: ${(error as Error).message}`);
     } finally {
       this.#isApplying = false;
-      this.#waitingBytes -= sizeOf(this.#waiting.splice(0, count));
+      this.#queuedBytes -= totalBytesOf(this.#queue.splice(0, count));
     }
     if (!this.#hasApplyFailed) return;
-    this.#keep([]);
+    this.#setQueue([]);
     this.cut();
   }
 
-  end(agoMs = 0): number {
+  close(agoMs = 0): number {
     this.settle(agoMs);
-    const lost = this.#waiting.length;
-    this.#keep([]);
+    const lost = this.#queue.length;
+    this.#setQueue([]);
     this.cut();
-    this.#isEnded = true;
+    this.#isClosed = true;
     return lost;
   }
 
@@ -173,7 +173,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   acknowledge(): void {}
 
   aofSynced(): void {
-    if (this.isUp) this.master.replicas.acknowledgedSoon();
+    if (this.isUp) this.master.replicas.scheduleAckCheck();
   }
 
   /**
@@ -182,7 +182,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
    */
   requestAcknowledgement(): void {
     this.settle();
-    this.#deliverSoon();
+    this.#scheduleDelivery();
   }
 
   /**
@@ -203,9 +203,9 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     return this.master.core.world.monotonicMs();
   }
 
-  #keep(units: StreamUnit[]): void {
-    this.#waiting = units;
-    this.#waitingBytes = sizeOf(units);
+  #setQueue(units: StreamUnit[]): void {
+    this.#queue = units;
+    this.#queuedBytes = totalBytesOf(units);
   }
 
   #connect(): void {
@@ -213,21 +213,21 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     const { replica } = this;
     master.settle();
     this.settle();
-    const from = replica.continuation;
-    const missing = master.replicas.continuationOf(from);
+    const from = replica.resyncPosition;
+    const missing = master.replicas.backlogSince(from);
     if (missing === undefined) {
       replica.core.copyDataFrom(master.core);
-      replica.adopt(master.stream.history);
+      replica.adoptPosition(master.stream.history);
     } else {
       const { id } = master.stream.history;
-      if (from?.id !== id) replica.rename(id);
-      this.#keep([...new StreamReader().read(missing, this.#nowMs)]);
+      if (from?.id !== id) replica.changeReplicationId(id);
+      this.#setQueue([...new StreamReader().read(missing, this.#nowMs)]);
     }
     // MONITOR on the replica shows the master's address for replicated writes.
     const addr = `${this.address.host}:${this.address.port}`;
     replica.connected({ ...SILENT_PEER, describe: () => ({ ...SILENT_PEER.describe(), addr }) });
     this.#state = 'connected';
-    master.replicas.join(this);
+    master.replicas.addLink(this);
     const kind = missing === undefined ? 'all data' : `${missing.length} bytes`;
     replica.core.log.write('notice', `MASTER <-> REPLICA sync: Finished with success, got ${kind}`);
   }
@@ -237,8 +237,8 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
    * clients wait without sending it one: the replica's subscribers and blocked clients, and clients that run WAIT on
    * the master.
    */
-  #deliverSoon(): void {
-    const [next] = this.#waiting;
+  #scheduleDelivery(): void {
+    const [next] = this.#queue;
     if (next === undefined || this.#isDelivering) return;
     const { world } = this.master.core;
     const delayMs = next.atMs + this.#lagMs - this.#nowMs;
@@ -254,12 +254,12 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     this.#isDelivering = false;
     if (!this.isUp) return;
     this.settle();
-    this.master.replicas.acknowledged();
-    this.#deliverSoon();
+    this.master.replicas.onAcknowledged();
+    this.#scheduleDelivery();
   }
 }
 
-function sizeOf(units: readonly StreamUnit[]): number {
+function totalBytesOf(units: readonly StreamUnit[]): number {
   let size = 0;
   for (const { bytes } of units) size += bytes.length;
   return size;

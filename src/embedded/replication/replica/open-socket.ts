@@ -23,15 +23,15 @@ export function openSocket(config: Config, { host, port }: ServerAddress): Openi
     return { socket: connect({ ...place, noDelay: true }), openEvent: 'connect' };
   const hasOwnKey = config['tls-client-key-file'] !== '';
   const options = {
-    ca: contentOf(config['tls-ca-cert-file']),
-    cert: contentOf(config['tls-client-cert-file'] || config['tls-cert-file']),
-    key: contentOf(config['tls-client-key-file'] || config['tls-key-file']),
+    ca: readOptionalFile(config['tls-ca-cert-file']),
+    cert: readOptionalFile(config['tls-client-cert-file'] || config['tls-cert-file']),
+    key: readOptionalFile(config['tls-client-key-file'] || config['tls-key-file']),
     passphrase: hasOwnKey ? config['tls-client-key-file-pass'] : undefined,
     checkServerIdentity: () => undefined,
   };
   return { socket: connectSecurely({ ...place, ...options }), openEvent: 'secureConnect' };
 }
 
-function contentOf(path: string): Buffer | undefined {
+function readOptionalFile(path: string): Buffer | undefined {
   return path === '' ? undefined : readFileSync(path);
 }

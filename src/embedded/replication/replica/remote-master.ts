@@ -11,11 +11,11 @@ import type { ServerAddress } from '../../core/port/replication.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import type { LinkState, MasterSource, TransferProgress } from '../state/master-source.ts';
 import { StreamReader } from '../stream/stream-reader.ts';
-import { Divergence } from './applier.ts';
+import { DivergenceError } from './applier.ts';
 import type { Follower } from './follower.ts';
 import { type PsyncReply, performHandshake } from './handshake.ts';
 import { openSocket } from './open-socket.ts';
-import { isUnloadable, receiveSnapshot } from './snapshot-transfer.ts';
+import { isSnapshotContentError, receiveSnapshot } from './snapshot-transfer.ts';
 import { SocketInput } from './socket-input.ts';
 
 /** The delay before reconnecting, and the interval between acknowledgements. */
@@ -40,7 +40,7 @@ export class RemoteMaster implements MasterSource {
   /** Parses the current connection's stream. Bytes that are still queued for any other reader are dropped. */
   #reader: StreamReader | undefined;
   #timer: Timer | undefined;
-  #isEnded = false;
+  #isClosed = false;
   /**
    * Whether the last acknowledgement sent to the master reported data that wasn't on disk yet. If so, another
    * acknowledgement is sent after the next fsync.
@@ -58,8 +58,8 @@ export class RemoteMaster implements MasterSource {
   /** Does nothing, because writes from a socket are applied as they arrive. */
   settle(): void {}
 
-  end(): number {
-    this.#isEnded = true;
+  close(): number {
+    this.#isClosed = true;
     this.#timer?.cancel();
     this.#socket?.destroy();
     return 0;
@@ -85,7 +85,7 @@ export class RemoteMaster implements MasterSource {
   }
 
   #connect(): void {
-    if (this.#isEnded) return;
+    if (this.#isClosed) return;
     const { log, config, stats } = this.#follower.core;
     const { host, port } = this.address;
     log.write('notice', `Connecting to MASTER ${host}:${port}`);
@@ -103,8 +103,8 @@ export class RemoteMaster implements MasterSource {
       this.state = 'handshake';
       this.#recordContact();
       this.#synchronize(socket, input).catch((error: Error) => {
-        if (!this.#isEnded) log.write('warning', `MASTER <-> REPLICA sync: ${error.message}`);
-        if (isUnloadable(error)) this.#follower.syncError = error.message;
+        if (!this.#isClosed) log.write('warning', `MASTER <-> REPLICA sync: ${error.message}`);
+        if (isSnapshotContentError(error)) this.#follower.syncError = error.message;
         this.#reportFirstSync(false);
         socket.destroy();
       });
@@ -119,21 +119,21 @@ export class RemoteMaster implements MasterSource {
     const answer = await performHandshake(follower.core, {
       input,
       send,
-      from: follower.continuation,
+      resyncPosition: follower.resyncPosition,
       isFailover,
     });
-    if (this.#isEnded) return;
-    if (answer.kind === 'continue') this.#continue(answer);
+    if (this.#isClosed) return;
+    if (answer.kind === 'continue') this.#continuePartialResync(answer);
     else {
       this.state = 'sync';
       const replace = await receiveSnapshot(follower.core, input, (progress) => {
         this.transfer = progress;
         socket.on('data', () => this.#recordContact());
       });
-      await this.#whenFree();
-      if (this.#isEnded) return;
+      await this.#whenNotBusy();
+      if (this.#isClosed) return;
       replace();
-      follower.adopt({ id: answer.id ?? '0'.repeat(40), offset: answer.offset });
+      follower.adoptPosition({ id: answer.id ?? '0'.repeat(40), offset: answer.offset });
       follower.core.log.write('notice', 'MASTER <-> REPLICA sync: Finished with success');
     }
     this.transfer = undefined;
@@ -144,17 +144,17 @@ export class RemoteMaster implements MasterSource {
     this.acknowledge();
     const reader = new StreamReader();
     this.#reader = reader;
-    input.flowTo((chunk) => this.#read(socket, reader, chunk));
+    input.streamTo((chunk) => this.#read(socket, reader, chunk));
   }
 
-  #continue({ id }: PsyncReply): void {
+  #continuePartialResync({ id }: PsyncReply): void {
     const follower = this.#follower;
-    if (id !== undefined && id !== follower.continuation?.id) follower.rename(id);
+    if (id !== undefined && id !== follower.resyncPosition?.id) follower.changeReplicationId(id);
     follower.core.log.write('notice', 'Successful partial resynchronization with master.');
   }
 
   #read(socket: Socket, reader: StreamReader, chunk: Buffer): void {
-    if (this.#isEnded || reader !== this.#reader) return;
+    if (this.#isClosed || reader !== this.#reader) return;
     const { core } = this.#follower;
     this.#recordContact();
     if (core.executor.isRunning) {
@@ -173,12 +173,12 @@ export class RemoteMaster implements MasterSource {
       this.#reader = undefined;
       this.#onDisconnect(socket);
       // Don't resync automatically: the master would have to send all its data again after every such write.
-      if (error instanceof Divergence) this.end();
+      if (error instanceof DivergenceError) this.close();
       socket.destroy();
     }
   }
 
-  #whenFree(): Promise<void> {
+  #whenNotBusy(): Promise<void> {
     return new Promise((resolve) => this.#follower.core.executor.slices.whenFree(resolve));
   }
 
@@ -207,7 +207,7 @@ export class RemoteMaster implements MasterSource {
   }
 
   #onDisconnect(socket: Socket): void {
-    if (this.#isEnded || this.#socket !== socket) return;
+    if (this.#isClosed || this.#socket !== socket) return;
     const { world, log } = this.#follower.core;
     if (this.state === 'connected') {
       log.write('notice', 'Connection with master lost.');

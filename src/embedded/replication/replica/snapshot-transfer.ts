@@ -1,21 +1,21 @@
 /** Receives the snapshot of a full sync. The replica's data is unchanged until the snapshot is complete. */
 import type { Core } from '../../core/core.ts';
-import { DatasetLoader, UnfitContent } from '../../persistence/load/dataset-loader.ts';
+import { DatasetLoader, UnloadableContentError } from '../../persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../persistence/load/dropped-data.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
-import { RdbDamage } from '../../rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
 import type { TransferProgress } from '../state/master-source.ts';
 import type { SocketInput } from './socket-input.ts';
 
 const EOF_MARK_LENGTH = 40;
 
-/** Returns a function that replaces the replica's data with the snapshot. @throws RdbDamage or UnfitContent */
+/** Returns a function that replaces the replica's data with the snapshot. @throws RdbCorruptionError or UnloadableContentError */
 export async function receiveSnapshot(
   core: Core,
   input: SocketInput,
   onBegin: (progress: TransferProgress) => void,
 ): Promise<() => void> {
-  const header = await input.line();
+  const header = await input.readLine();
   const [, length, mark] = /^\$(?:(\d+)|EOF:(.{40}))$/.exec(header) ?? [];
   if (length === undefined && mark === undefined)
     throw new Error(`Bad protocol from MASTER, the first byte is not '$' (we received '${header}')`);
@@ -31,7 +31,7 @@ export async function receiveSnapshot(
     ...(length !== undefined && { size: Number(length) }),
   });
   while (!parser.isComplete) {
-    const chunk = await input.piece();
+    const chunk = await input.readChunk();
     const missing = (progress.totalBytes ?? Number.POSITIVE_INFINITY) - progress.readBytes;
     const part = chunk.subarray(0, missing);
     input.unread(chunk.subarray(part.length));
@@ -40,8 +40,8 @@ export async function receiveSnapshot(
     if (progress.readBytes === progress.totalBytes) parser.end();
   }
   if (mark !== undefined) {
-    input.unread(Buffer.from(parser.rest));
-    const end = await input.take(EOF_MARK_LENGTH);
+    input.unread(Buffer.from(parser.trailingBytes));
+    const end = await input.readBytes(EOF_MARK_LENGTH);
     if (end.latin1Slice() !== mark) throw new Error('the snapshot is not followed by its EOF marker');
   }
   return () => {
@@ -51,6 +51,6 @@ export async function receiveSnapshot(
 }
 
 /** Whether an error is about the snapshot's contents, rather than the connection. */
-export function isUnloadable(error: unknown): boolean {
-  return error instanceof RdbDamage || error instanceof UnfitContent;
+export function isSnapshotContentError(error: unknown): boolean {
+  return error instanceof RdbCorruptionError || error instanceof UnloadableContentError;
 }

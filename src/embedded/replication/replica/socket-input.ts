@@ -8,9 +8,9 @@ const MAX_LINE_BYTES = 64 * 1024;
 export class SocketInput {
   readonly #socket: Socket;
   #chunks: Buffer[] = [];
-  #wake: () => void = () => {};
+  #wakeReader: () => void = () => {};
   #onData: ((chunk: Buffer) => void) | undefined;
-  #end: Error | undefined;
+  #closeError: Error | undefined;
 
   constructor(socket: Socket) {
     this.#socket = socket;
@@ -21,20 +21,20 @@ export class SocketInput {
       }
       this.#chunks.push(chunk);
       socket.pause();
-      this.#wake();
+      this.#wakeReader();
     });
     socket.on('error', (error) => this.#finish(error));
     socket.on('close', () => this.#finish(new Error('the connection was closed')));
   }
 
   /** Returns the next chunk as it was received. @throws Error if the connection ends */
-  async piece(): Promise<Buffer> {
+  async readChunk(): Promise<Buffer> {
     for (;;) {
       const chunk = this.#chunks.shift();
       if (chunk !== undefined) return chunk;
-      if (this.#end !== undefined) throw this.#end;
+      if (this.#closeError !== undefined) throw this.#closeError;
       await new Promise<void>((resolve) => {
-        this.#wake = resolve;
+        this.#wakeReader = resolve;
         this.#socket.resume();
       });
     }
@@ -46,10 +46,10 @@ export class SocketInput {
   }
 
   /** Returns the next non-empty line, without its line ending. Empty lines are only keepalives. */
-  async line(): Promise<string> {
+  async readLine(): Promise<string> {
     let text = '';
     for (;;) {
-      const chunk = await this.piece();
+      const chunk = await this.readChunk();
       const end = chunk.indexOf(LF);
       text += chunk.latin1Slice(0, end < 0 ? chunk.length : end);
       if (text.length > MAX_LINE_BYTES) throw new Error('the reply from the master is too long');
@@ -62,10 +62,10 @@ export class SocketInput {
   }
 
   /** The next `count` bytes. */
-  async take(count: number): Promise<Buffer> {
+  async readBytes(count: number): Promise<Buffer> {
     const taken: Buffer[] = [];
     for (let missing = count; missing > 0; ) {
-      const chunk = await this.piece();
+      const chunk = await this.readChunk();
       taken.push(chunk.subarray(0, missing));
       this.unread(chunk.subarray(missing));
       missing -= Math.min(missing, chunk.length);
@@ -74,7 +74,7 @@ export class SocketInput {
   }
 
   /** Switches to streaming: all buffered and future input goes straight to `flow`. */
-  flowTo(flow: (chunk: Buffer) => void): void {
+  streamTo(flow: (chunk: Buffer) => void): void {
     this.#onData = flow;
     const chunks = this.#chunks;
     this.#chunks = [];
@@ -83,7 +83,7 @@ export class SocketInput {
   }
 
   #finish(error: Error): void {
-    this.#end ??= error;
-    this.#wake();
+    this.#closeError ??= error;
+    this.#wakeReader();
   }
 }

@@ -31,5 +31,5 @@ export interface MasterSource {
    * Applies the writes that had already arrived `agoMs` milliseconds ago, drops the newer ones, and closes the link
    * permanently. Returns the number of commands or transactions that were dropped.
    */
-  end(agoMs?: number): number;
+  close(agoMs?: number): number;
 }

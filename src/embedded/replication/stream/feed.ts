@@ -5,7 +5,7 @@
 import type { World } from '../../../base/world.ts';
 import type { EffectGroup } from '../../core/command/effect.ts';
 import { ANY_DATABASE, CommandStream } from '../../wire/command-stream.ts';
-import type { History } from './history.ts';
+import type { ReplicationHistory } from './history.ts';
 
 /** One command or transaction in the replication stream. */
 export interface StreamUnit {
@@ -20,23 +20,23 @@ export interface StreamUnit {
 
 /** A replica in this process. */
 export interface LocalFollower {
-  take(unit: StreamUnit): void;
+  enqueue(unit: StreamUnit): void;
 }
 
 /** Output is buffered until the end of the event loop turn, or until it reaches this size. */
 const FLUSH_BYTES = 64 * 1024;
 
-export class Feed {
-  readonly #history: History;
+export class ReplicationFeed {
+  readonly #history: ReplicationHistory;
   readonly #world: World;
   readonly #commands = new CommandStream('replicas');
   readonly #followers = new Set<LocalFollower>();
   /** Sends bytes to the remote replicas. Undefined if there are none. */
   #send: ((bytes: Buffer) => void) | undefined;
-  #isScheduled = false;
+  #isFlushScheduled = false;
 
-  constructor(history: History, world: World, selectsInTransaction = false) {
-    this.#commands.selectsEarly = !selectsInTransaction;
+  constructor(history: ReplicationHistory, world: World, selectsInTransaction = false) {
+    this.#commands.selectsBeforeMulti = !selectsInTransaction;
     this.#history = history;
     this.#world = world;
   }
@@ -51,33 +51,33 @@ export class Feed {
   }
 
   /** Whether any replica is reading the stream. */
-  get isRead(): boolean {
+  get hasReaders(): boolean {
     return this.#followers.size > 0 || this.#send !== undefined;
   }
 
-  add(follower: LocalFollower): void {
+  addFollower(follower: LocalFollower): void {
     this.#followers.add(follower);
   }
 
-  remove(follower: LocalFollower): void {
+  removeFollower(follower: LocalFollower): void {
     this.#followers.delete(follower);
   }
 
   /** Sets the function that receives all further bytes for remote replicas. */
-  sendTo(send: ((bytes: Buffer) => void) | undefined): void {
+  setRemoteSender(send: ((bytes: Buffer) => void) | undefined): void {
     this.flush();
     this.#send = send;
   }
 
   /** Marks the point where a freshly synced replica starts reading. The next command is preceded by a SELECT. */
-  beginReading(): void {
+  markReaderStart(): void {
     this.flush();
-    this.#commands.forgetDatabase();
+    this.#commands.forceNextSelect();
   }
 
   /** Writes the effects of one command, script or transaction. */
   write(group: EffectGroup, atMs: number): void {
-    const count = this.#commands.count(group);
+    const count = this.#commands.countCommands(group);
     if (count === 0) return;
     const { writer } = this.#commands;
     const start = writer.length;
@@ -86,7 +86,7 @@ export class Feed {
       const sent = count === group.length ? group : group.filter(({ only }) => only !== 'aof');
       this.#notifyFollowers({ group: sent, bytes: Buffer.from(writer.view(start)), atMs });
     }
-    this.#schedule();
+    this.#scheduleFlush();
   }
 
   /** Writes a command that changes no data, such as PING. */
@@ -98,7 +98,7 @@ export class Feed {
   relay(unit: StreamUnit): void {
     this.#commands.writer.raw(unit.bytes);
     this.#notifyFollowers(unit);
-    this.#schedule();
+    this.#scheduleFlush();
   }
 
   flush(): void {
@@ -111,15 +111,15 @@ export class Feed {
   }
 
   #notifyFollowers(unit: StreamUnit): void {
-    for (const follower of this.#followers) follower.take(unit);
+    for (const follower of this.#followers) follower.enqueue(unit);
   }
 
-  #schedule(): void {
+  #scheduleFlush(): void {
     if (this.#commands.writer.length > FLUSH_BYTES) this.flush();
-    if (this.#send === undefined || this.#isScheduled) return;
-    this.#isScheduled = true;
+    if (this.#send === undefined || this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
     this.#world.defer(() => {
-      this.#isScheduled = false;
+      this.#isFlushScheduled = false;
       this.flush();
     });
   }

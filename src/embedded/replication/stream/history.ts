@@ -6,7 +6,7 @@
 import { NO_REPLICATION_ID } from '../../core/port/replication-info.ts';
 import { Backlog } from './backlog.ts';
 
-export class History {
+export class ReplicationHistory {
   /** The previous replication ID (`master_replid2`), which is valid before `secondOffset`. */
   secondId = NO_REPLICATION_ID;
   /** The first offset for which `secondId` is invalid, or -1 if there is no second ID. */
@@ -14,28 +14,28 @@ export class History {
   /** The replication offset: the number of bytes written to the replication stream so far. */
   offset = 0;
   backlog: Backlog | undefined;
-  readonly #firstId: () => string;
-  readonly #newId: () => string;
+  readonly #createFirstId: () => string;
+  readonly #createId: () => string;
   #id: string | undefined;
 
   /** `firstId` returns the engine's initial replication ID, and `newId` a random one. Both are 40 hex digits. */
   constructor(firstId: () => string, newId: () => string) {
-    this.#firstId = firstId;
-    this.#newId = newId;
+    this.#createFirstId = firstId;
+    this.#createId = newId;
   }
 
   get id(): string {
-    return (this.#id ??= this.#firstId());
+    return (this.#id ??= this.#createFirstId());
   }
 
   /** Creates the backlog, with a new replication ID, because earlier writes weren't recorded. */
-  begin(limit: number): void {
+  createBacklog(limit: number): void {
     if (this.backlog !== undefined) return;
-    this.restart();
+    this.startNewHistory();
     this.backlog = new Backlog(limit);
   }
 
-  end(): void {
+  freeBacklog(): void {
     this.backlog = undefined;
   }
 
@@ -45,32 +45,32 @@ export class History {
   }
 
   /** Returns the bytes after `offset`, if the ID is known and the backlog still contains them. */
-  since(id: string, offset: number): Buffer | undefined {
+  backlogSince(id: string, offset: number): Buffer | undefined {
     const isKnown = id === this.id || (id === this.secondId && offset < this.secondOffset);
     const missing = this.offset - offset;
     if (!isKnown || this.backlog === undefined || missing < 0 || missing > this.backlog.length)
       return undefined;
-    return this.backlog.last(missing);
+    return this.backlog.copyLastBytes(missing);
   }
 
   /** Switches to a new replication ID, and keeps the old one as `secondId`. */
-  branch(id = this.#newId()): void {
+  shiftReplicationId(id = this.#createId()): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
     this.#id = id;
   }
 
   /** Starts an unrelated history after the data was replaced, so that all replicas need a full sync. */
-  restart(): void {
-    this.adopt(this.#newId(), this.offset);
+  startNewHistory(): void {
+    this.adoptPosition(this.#createId(), this.offset);
   }
 
   /** Takes on another server's replication ID and offset, and clears the backlog. */
-  adopt(id: string, offset: number): void {
+  adoptPosition(id: string, offset: number): void {
     this.#id = id;
     this.offset = offset;
     this.secondId = NO_REPLICATION_ID;
     this.secondOffset = -1;
-    if (this.backlog !== undefined) this.backlog = new Backlog(this.backlog.limit);
+    if (this.backlog !== undefined) this.backlog = new Backlog(this.backlog.limitBytes);
   }
 }

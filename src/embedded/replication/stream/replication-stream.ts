@@ -3,29 +3,29 @@
  * relays its master's stream.
  */
 import type { Core } from '../../core/core.ts';
-import { Feed } from './feed.ts';
-import { History } from './history.ts';
+import { ReplicationFeed } from './feed.ts';
+import { ReplicationHistory } from './history.ts';
 
 /** A position in a replication stream: a replication ID and an offset. */
-export interface Continuation {
+export interface ResyncPosition {
   readonly id: string;
   readonly offset: number;
 }
 
 export class ReplicationStream {
-  readonly history: History;
-  readonly feed: Feed;
+  readonly history: ReplicationHistory;
+  readonly feed: ReplicationFeed;
   readonly #core: Core;
   /** Unsubscribes from the engine's effects. Undefined while the stream is off. */
-  #stopWriting: (() => void) | undefined;
+  #unsubscribeEffects: (() => void) | undefined;
 
   constructor(core: Core) {
     this.#core = core;
-    this.history = new History(
+    this.history = new ReplicationHistory(
       () => core.identity.historyId,
       () => core.world.randomName(20),
     );
-    this.feed = new Feed(this.history, core.world, core.compat.selectsInTransaction);
+    this.feed = new ReplicationFeed(this.history, core.world, core.compat.selectsInTransaction);
   }
 
   get offset(): number {
@@ -33,31 +33,31 @@ export class ReplicationStream {
   }
 
   get isWriting(): boolean {
-    return this.#stopWriting !== undefined;
+    return this.#unsubscribeEffects !== undefined;
   }
 
   /** The stream's current position, or undefined if there is no backlog. */
-  get end(): Continuation | undefined {
+  get currentPosition(): ResyncPosition | undefined {
     this.feed.flush();
     return this.history.backlog === undefined ? undefined : this.history;
   }
 
   /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
-  since(point: Continuation | undefined): Buffer | undefined {
+  backlogSince(point: ResyncPosition | undefined): Buffer | undefined {
     this.feed.flush();
-    return point === undefined ? undefined : this.history.since(point.id, point.offset);
+    return point === undefined ? undefined : this.history.backlogSince(point.id, point.offset);
   }
 
   /** Creates the backlog unless it exists. */
-  keep(): void {
-    this.history.begin(this.#core.config['repl-backlog-size']);
+  ensureBacklog(): void {
+    this.history.createBacklog(this.#core.config['repl-backlog-size']);
   }
 
   /** Starts writing this engine's effects to the stream. Only a master does this. */
-  write(): void {
+  startWriting(): void {
     if (this.isWriting) return;
     const core = this.#core;
-    this.#stopWriting = core.effects.listen((group) => {
+    this.#unsubscribeEffects = core.effects.listen((group) => {
       this.feed.write(group, core.world.monotonicMs());
       core.executor.ctx.session.replicationOffset = this.offset;
     });
@@ -65,29 +65,29 @@ export class ReplicationStream {
 
   stopWriting(): void {
     this.feed.flush();
-    this.#stopWriting?.();
-    this.#stopWriting = undefined;
+    this.#unsubscribeEffects?.();
+    this.#unsubscribeEffects = undefined;
   }
 
   /** Switches to the given replication ID or a new random one, and keeps the old one as the second ID. */
-  branch(id?: string): void {
-    this.feed.beginReading();
-    this.history.branch(id);
+  shiftReplicationId(id?: string): void {
+    this.feed.markReaderStart();
+    this.history.shiftReplicationId(id);
   }
 
   /** Takes on a master's replication ID and offset. */
-  adopt({ id, offset }: Continuation): void {
+  adoptPosition({ id, offset }: ResyncPosition): void {
     this.feed.flush();
-    this.keep();
-    this.history.adopt(id, offset);
+    this.ensureBacklog();
+    this.history.adoptPosition(id, offset);
   }
 
   /**
    * Starts a new replication history that is unrelated to the old one, so that all replicas need a full sync. Call this
    * after the dataset has been replaced.
    */
-  restart(): void {
-    this.feed.beginReading();
-    this.history.restart();
+  startNewHistory(): void {
+    this.feed.markReaderStart();
+    this.history.startNewHistory();
   }
 }

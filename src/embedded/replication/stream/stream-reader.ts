@@ -8,10 +8,10 @@ import { RequestDecoder } from '../../wire/decoder.ts';
 import { NameTable } from '../../wire/name-table.ts';
 import type { StreamUnit } from './feed.ts';
 
-const NO_NAMES = new NameTable<never>(new Map());
+const EMPTY_NAME_TABLE = new NameTable<never>(new Map());
 
 export class StreamReader {
-  readonly #decoder = new RequestDecoder(NO_NAMES);
+  readonly #decoder = new RequestDecoder(EMPTY_NAME_TABLE);
   /** The bytes of an incomplete unit from earlier chunks. */
   #partialUnit: Buffer[] = [];
   #group: Effect[] = [];
@@ -31,14 +31,14 @@ export class StreamReader {
     decoder.feed(bytes, 0, bytes.length);
     let start = 0;
     while (decoder.next()) {
-      if (!this.#take(decoder.argv)) continue;
+      if (!this.#addToUnit(decoder.argv)) continue;
       const end = bytes.length - decoder.pendingBytes;
       const group = this.#group;
       this.#group = [];
       yield { group, bytes: this.#withPartialUnit(bytes.subarray(start, end)), atMs };
       start = end;
     }
-    decoder.retain();
+    decoder.copyUnreadInput();
     if (start < bytes.length) this.#partialUnit.push(bytes.subarray(start));
   }
 
@@ -53,7 +53,7 @@ export class StreamReader {
    * Adds a command to the current unit, which is either a single command or a whole MULTI/EXEC transaction. Returns
    * true if the unit is now complete. A SELECT is treated as part of the unit that comes after it.
    */
-  #take(argv: readonly ByteString[]): boolean {
+  #addToUnit(argv: readonly ByteString[]): boolean {
     const name = toUpper(argv[0] as ByteString);
     if (name === 'SELECT') {
       this.#database = Number(argv[1]);

@@ -13,17 +13,17 @@ export interface BranchHits {
 }
 
 /** Counts for the test instruction at `pc`: how often it fell through (index `2 * pc`) and jumped (`2 * pc + 1`). */
-type Outcomes = Float64Array;
+type BranchCounts = Float64Array;
 
 /** Whether an opcode is a conditional test (EQ, LT, LE, TEST or TESTSET). */
-export function isTest(op: number): boolean {
+export function isTestOpcode(op: number): boolean {
   return op >= OP.EQ && op <= OP.TESTSET;
 }
 
-export function branchesOf({ code, lines }: Proto, outcomes: Outcomes): BranchHits[] {
+export function branchesOf({ code, lines }: Proto, outcomes: BranchCounts): BranchHits[] {
   const found: BranchHits[] = [];
   code.forEach((instruction, pc) => {
-    if (!isTest(opOf(instruction))) return;
+    if (!isTestOpcode(opOf(instruction))) return;
     const offset = argSBx(code[pc + 1] as number);
     // Skip tests that aren't real branches: those whose two outcomes lead to the same instruction, and those that only
     // turn a comparison into a boolean value.

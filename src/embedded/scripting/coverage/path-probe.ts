@@ -1,20 +1,22 @@
 /** Records the path of a run as the set of its basic blocks, which it marks in a hash table as AFL does. */
-import type { Point, Probe } from '../../../vm/code/probe.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 
-const BLOCKS = 4096;
+const BLOCK_SLOT_COUNT = 4096;
 
 export class PathProbe implements Probe {
-  readonly #hits = new Uint8Array(BLOCKS);
+  readonly #hits = new Uint8Array(BLOCK_SLOT_COUNT);
 
-  before({ proto, pc, isBeginning, name }: Point): string {
-    return isBeginning ? `${name(this.#hits)}[${((proto.lines[pc] as number) * 61 + pc) % BLOCKS}]=1;` : '';
+  before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
+    return startsLineOrBlock
+      ? `${bindValue(this.#hits)}[${((proto.lines[pc] as number) * 61 + pc) % BLOCK_SLOT_COUNT}]=1;`
+      : '';
   }
 
   reset(): void {
     this.#hits.fill(0);
   }
 
-  path(): readonly number[] {
+  coveredBlocks(): readonly number[] {
     const blocks: number[] = [];
     for (let at = this.#hits.indexOf(1); at >= 0; at = this.#hits.indexOf(1, at + 1)) blocks.push(at);
     return blocks;

@@ -2,23 +2,28 @@
  * Collects coverage counts. Scripts are identified by their source, because the same script may run in many engines.
  */
 
-import type { Point, Probe } from '../../../vm/code/probe.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import type { Proto } from '../../../vm/code/proto.ts';
-import { coverageOf, emptyTally, type ScriptCoverage, type Tally } from './script-coverage.ts';
+import {
+  coverageOf,
+  createFunctionCounters,
+  type FunctionCounters,
+  type ScriptCoverage,
+} from './script-coverage.ts';
 
 /** The counts for one script. */
 interface ScriptCounts {
   readonly main: Proto;
   /** One tally per function, indexed by `Proto.place`. */
-  readonly tallies: (Tally | undefined)[];
+  readonly functionCounters: (FunctionCounters | undefined)[];
   /** Called by the generated code whenever one of the script's functions is entered. */
   readonly began: () => void;
   /** Whether the script has run since the last `take('all')`. */
-  isChanged: boolean;
-  /** Whether the script may have covered new code since the last `take`. */
-  mayBeNew: boolean;
-  /** Number of distinct blocks and branch outcomes that were covered at the last `take`. */
-  taken: number;
+  hasRunSinceTake: boolean;
+  /** Whether the script may have covered new code since the last `takeCoverage`. */
+  mayHaveNewCoverage: boolean;
+  /** Number of distinct blocks and branch outcomes that were covered at the last `takeCoverage`. */
+  lastCoveredCount: number;
 }
 
 export class ScriptCounter implements Probe {
@@ -30,16 +35,16 @@ export class ScriptCounter implements Probe {
     this.#onRun = onRun;
   }
 
-  before({ proto, pc, isBeginning, name }: Point): string {
-    if (!isBeginning || !isUserCode(proto)) return '';
+  before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
+    if (!startsLineOrBlock || !isUserCode(proto)) return '';
     const counted = this.#countsOf(proto);
-    const count = `${name(tallyOf(counted, proto).reached)}[${pc}]++;`;
-    return pc === 0 ? `${name(counted)}.began();${count}` : count;
+    const count = `${bindValue(getFunctionCounters(counted, proto).blockCounts)}[${pc}]++;`;
+    return pc === 0 ? `${bindValue(counted)}.began();${count}` : count;
   }
 
-  test(condition: string, { proto, pc, name }: Point): string {
+  test(condition: string, { proto, pc, bindValue }: ProbePoint): string {
     if (!isUserCode(proto)) return condition;
-    const outcomes = name(tallyOf(this.#countsOf(proto), proto).outcomes);
+    const outcomes = bindValue(getFunctionCounters(this.#countsOf(proto), proto).branchCounts);
     return `(${condition})?++${outcomes}[${2 * pc + 1}]:(++${outcomes}[${2 * pc}],false)`;
   }
 
@@ -50,13 +55,13 @@ export class ScriptCounter implements Probe {
       const created: ScriptCounts = {
         // The first function seen for a script is its main function, because that is always compiled first.
         main: proto,
-        tallies: [],
-        isChanged: false,
-        mayBeNew: false,
-        taken: 0,
+        functionCounters: [],
+        hasRunSinceTake: false,
+        mayHaveNewCoverage: false,
+        lastCoveredCount: 0,
         began: () => {
-          created.isChanged = true;
-          created.mayBeNew = true;
+          created.hasRunSinceTake = true;
+          created.mayHaveNewCoverage = true;
           this.#onRun();
         },
       };
@@ -67,24 +72,26 @@ export class ScriptCounter implements Probe {
 
   /** Coverage of the scripts that have run so far, in compilation order. */
   get scripts(): readonly ScriptCoverage[] {
-    return [...this.#countsBySource.values()].filter(({ tallies }) => hasRun(tallies[0])).map(read);
+    return [...this.#countsBySource.values()]
+      .filter(({ functionCounters }) => hasRun(functionCounters[0]))
+      .map(buildCoverage);
   }
 
   /**
    * Returns the coverage of the scripts that have run since the last call, each with its index.
    * @param which `new` returns only the scripts that have covered new code
    */
-  take(which: 'all' | 'new'): readonly (readonly [index: number, script: ScriptCoverage])[] {
+  takeCoverage(which: 'all' | 'new'): readonly (readonly [index: number, script: ScriptCoverage])[] {
     return [...this.#countsBySource.values()].flatMap((counted, index) => {
-      if (!(which === 'all' ? counted.isChanged : counted.mayBeNew)) return [];
-      const reached = counted.tallies.reduce((sum, tally) => sum + sizeOf(tally), 0);
+      if (!(which === 'all' ? counted.hasRunSinceTake : counted.mayHaveNewCoverage)) return [];
+      const reached = counted.functionCounters.reduce((sum, tally) => sum + countCovered(tally), 0);
       // A long-running script may not have finished yet, so keep checking it on later calls until a check finds no
       // newly covered code.
-      counted.mayBeNew = reached !== counted.taken;
-      if (which === 'new' && !counted.mayBeNew) return [];
-      counted.taken = reached;
-      counted.isChanged = which === 'new';
-      return [[index, read(counted)] as const];
+      counted.mayHaveNewCoverage = reached !== counted.lastCoveredCount;
+      if (which === 'new' && !counted.mayHaveNewCoverage) return [];
+      counted.lastCoveredCount = reached;
+      counted.hasRunSinceTake = which === 'new';
+      return [[index, buildCoverage(counted)] as const];
     });
   }
 }
@@ -96,28 +103,28 @@ function isUserCode({ chunk }: Proto): boolean {
   return chunk.name === '@user_script' || chunk.name === '@user_function';
 }
 
-function tallyOf({ tallies }: ScriptCounts, proto: Proto): Tally {
-  return (tallies[proto.place] ??= emptyTally(proto));
+function getFunctionCounters({ functionCounters }: ScriptCounts, proto: Proto): FunctionCounters {
+  return (functionCounters[proto.place] ??= createFunctionCounters(proto));
 }
 
-function hasRun(tally: Tally | undefined): boolean {
-  return tally?.reached[0] !== undefined && tally.reached[0] > 0;
+function hasRun(tally: FunctionCounters | undefined): boolean {
+  return tally?.blockCounts[0] !== undefined && tally.blockCounts[0] > 0;
 }
 
 /** Number of distinct blocks and branch outcomes that a function has covered. */
-function sizeOf(tally: Tally | undefined): number {
-  return tally === undefined ? 0 : countHits(tally.reached) + countHits(tally.outcomes);
+function countCovered(tally: FunctionCounters | undefined): number {
+  return tally === undefined ? 0 : countNonZero(tally.blockCounts) + countNonZero(tally.branchCounts);
 }
 
 /**
  * Counts the non-zero entries. It uses a loop because it is called after every script run, and `reduce` is much slower.
  */
-function countHits(hits: Float64Array): number {
+function countNonZero(hits: Float64Array): number {
   let count = 0;
   for (let i = 0; i < hits.length; i++) if ((hits[i] as number) > 0) count++;
   return count;
 }
 
-function read({ main, tallies }: ScriptCounts): ScriptCoverage {
-  return coverageOf(main, ({ place }) => tallies[place]);
+function buildCoverage({ main, functionCounters }: ScriptCounts): ScriptCoverage {
+  return coverageOf(main, ({ place }) => functionCounters[place]);
 }

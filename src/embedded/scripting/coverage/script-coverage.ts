@@ -1,10 +1,10 @@
 /** Converts per-instruction counts into line, function and branch coverage of a script's source. */
 
 import { LINE_BREAK } from '../../../base/bytes.ts';
-import { isBeginning } from '../../../vm/code/probe.ts';
+import { startsLineOrBlock } from '../../../vm/code/probe.ts';
 import { argA, argB, argBx, argC, CONSTANT_BIT, OP, opOf, type Proto } from '../../../vm/code/proto.ts';
 import { findBlocks, lastPcOf } from '../../../vm/compile/flow/block.ts';
-import { type BranchHits, branchesOf, isTest } from './branch.ts';
+import { type BranchHits, branchesOf, isTestOpcode } from './branch.ts';
 
 /**
  * Coverage of one line of Lua code. Blank lines, comments and lines with only `end` or closing brackets aren't
@@ -47,38 +47,41 @@ export interface ScriptCoverage {
 }
 
 /** The counters that the generated code increments for one function. */
-export interface Tally {
+export interface FunctionCounters {
   /** How often the basic block or line that starts at each instruction was reached (see vm/code/probe.ts). */
-  readonly reached: Float64Array;
+  readonly blockCounts: Float64Array;
   /** Counts for the test instruction at `pc`: how often it fell through (index `2 * pc`) and jumped (`2 * pc + 1`). */
-  readonly outcomes: Float64Array;
+  readonly branchCounts: Float64Array;
 }
 
-export function emptyTally({ code }: Proto): Tally {
-  return { reached: new Float64Array(code.length), outcomes: new Float64Array(2 * code.length) };
+export function createFunctionCounters({ code }: Proto): FunctionCounters {
+  return { blockCounts: new Float64Array(code.length), branchCounts: new Float64Array(2 * code.length) };
 }
 
 /**
  * Matches lines with only `end` and closing brackets. They may have instructions, but users don't think of them as
  * code.
  */
-const CLOSERS_ONLY = /^(?:[\s)\]};,]|end\b)*(?:--.*)?$/;
+const CLOSERS_ONLY_PATTERN = /^(?:[\s)\]};,]|end\b)*(?:--.*)?$/;
 
 /** @param tallyOf returns a function's counts, or undefined if it was never called */
-export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undefined): ScriptCoverage {
+export function coverageOf(
+  main: Proto,
+  tallyOf: (proto: Proto) => FunctionCounters | undefined,
+): ScriptCoverage {
   const source = Buffer.from(main.chunk.text, 'latin1').toString();
   const lines = new Map<number, number>();
   const functions: FunctionHits[] = [];
   const branches: BranchHits[] = [];
   const add = (proto: Proto): void => {
-    const tally = tallyOf(proto) ?? emptyTally(proto);
-    addLines(proto, tally, lines);
-    branches.push(...branchesOf(proto, tally.outcomes));
+    const tally = tallyOf(proto) ?? createFunctionCounters(proto);
+    addLineCounts(proto, tally, lines);
+    branches.push(...branchesOf(proto, tally.branchCounts));
     proto.code.forEach((instruction, pc) => {
       if (opOf(instruction) !== OP.CLOSURE) return;
       const child = proto.children[argBx(instruction)] as Proto;
-      const hits = tallyOf(child)?.reached[0] ?? 0;
-      functions.push({ name: nameOf(proto, pc) ?? '(anonymous)', line: child.lineDefined, hits });
+      const hits = tallyOf(child)?.blockCounts[0] ?? 0;
+      functions.push({ name: inferFunctionName(proto, pc) ?? '(anonymous)', line: child.lineDefined, hits });
       add(child);
     });
   };
@@ -88,7 +91,7 @@ export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undef
   return {
     source,
     lines: [...lines]
-      .filter(([line]) => !CLOSERS_ONLY.test(text[line - 1] ?? ''))
+      .filter(([line]) => !CLOSERS_ONLY_PATTERN.test(text[line - 1] ?? ''))
       .map(([line, hits]) => ({ line, hits }))
       .sort(byLine),
     functions: functions.sort(byLine),
@@ -99,12 +102,12 @@ export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undef
 /**
  * Adds a function's line counts to `lines`. A line's count is that of the first instruction on it that was executed.
  */
-function addLines(proto: Proto, tally: Tally, lines: Map<number, number>): void {
+function addLineCounts(proto: Proto, tally: FunctionCounters, lines: Map<number, number>): void {
   const executed = executionCounts(proto, tally);
   const own = new Map<number, number>();
   proto.code.forEach((_, pc) => {
     const line = proto.lines[pc] as number;
-    if (isCode(proto, pc)) own.set(line, own.get(line) || (executed[pc] as number));
+    if (countsTowardsCoverage(proto, pc)) own.set(line, own.get(line) || (executed[pc] as number));
   });
   for (const [line, hits] of own) lines.set(line, Math.max(hits, lines.get(line) ?? 0));
 }
@@ -113,39 +116,39 @@ function addLines(proto: Proto, tally: Tally, lines: Map<number, number>): void 
  * Execution count of each instruction. Only the first instruction of a basic block or line is counted; the rest inherit
  * its count.
  */
-function executionCounts(proto: Proto, { reached }: Tally): Float64Array {
+function executionCounts(proto: Proto, { blockCounts }: FunctionCounters): Float64Array {
   const executed = new Float64Array(proto.code.length);
   for (const block of findBlocks(proto.code)) {
     let hits = 0;
     for (let pc = block.start; pc <= lastPcOf(block); pc++) {
-      if (isBeginning(proto, pc, block.start)) hits = reached[pc] as number;
+      if (startsLineOrBlock(proto, pc, block.start)) hits = blockCounts[pc] as number;
       executed[pc] = hits;
     }
   }
   return executed;
 }
 
-const STORES = new Set<number>([OP.MOVE, OP.SETTABUP, OP.SETTABLE, OP.SETUPVAL]);
+const STORE_OPCODES = new Set<number>([OP.MOVE, OP.SETTABUP, OP.SETTABLE, OP.SETUPVAL]);
 
 /**
  * Whether an instruction counts towards its line's coverage. Instructions that only define a function don't, because
  * the function's body may be on the same line. Nor do those that execute together with the previous one or never
  * execute: the jump after a test, the final RETURN, and the RETURN after a tail call.
  */
-function isCode({ code }: Proto, pc: number): boolean {
+function countsTowardsCoverage({ code }: Proto, pc: number): boolean {
   const op = opOf(code[pc] as number);
   if (pc === code.length - 1 || op === OP.CLOSURE || op === OP.EXTRAARG || op === OP.TFORLOOP) return false;
   if (pc === 0) return true;
   const before = opOf(code[pc - 1] as number);
-  if (isTest(before) || before === OP.TAILCALL) return false;
-  return !STORES.has(op) || before !== OP.CLOSURE;
+  if (isTestOpcode(before) || before === OP.TAILCALL) return false;
+  return !STORE_OPCODES.has(op) || before !== OP.CLOSURE;
 }
 
 /**
  * Infers the name of the function defined at `pc` from the variable or field it is stored in, or from
  * `register_function`.
  */
-function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): string | undefined {
+function inferFunctionName({ code, constants, locals, upvalues }: Proto, pc: number): string | undefined {
   const register = argA(code[pc] as number);
   let next = pc + 1;
   const text = (operand: number): string | undefined => {
@@ -170,9 +173,9 @@ function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): strin
   return begins(next) ? active[register]?.name : undefined;
 }
 
-const VALUES = new Set<number>([OP.CLOSURE, OP.LOADK, OP.LOADNIL, OP.LOADBOOL, OP.MOVE]);
+const VALUE_LOAD_OPCODES = new Set<number>([OP.CLOSURE, OP.LOADK, OP.LOADNIL, OP.LOADBOOL, OP.MOVE]);
 
 /** Whether an instruction only loads a value for a later variable of the same `local` statement. */
 function loadsLaterVariable(instruction: number, register: number): boolean {
-  return VALUES.has(opOf(instruction)) && argA(instruction) > register;
+  return VALUE_LOAD_OPCODES.has(opOf(instruction)) && argA(instruction) > register;
 }

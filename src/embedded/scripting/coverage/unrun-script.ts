@@ -3,6 +3,6 @@ import { parse } from '../../../vm/fengari/parser.ts';
 import { coverageOf, type ScriptCoverage } from './script-coverage.ts';
 
 /** @throws LuaError if the source doesn't compile */
-export function unrunScript(source: string): ScriptCoverage {
+export function createEmptyCoverage(source: string): ScriptCoverage {
   return coverageOf(parse(Buffer.from(source).toString('latin1'), '@script'), () => undefined);
 }

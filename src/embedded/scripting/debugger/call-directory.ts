@@ -18,14 +18,14 @@ export const PID_FILE = 'debugger.pid';
  * The files that belong to one script call: its arguments (`words`), a snapshot of the data, and the result. `words` is
  * written last, so the debugger can start once that file exists.
  */
-export const callFiles = (path: string): { words: string; data: string; outcome: string } => ({
+export const callFilePaths = (path: string): { words: string; data: string; outcome: string } => ({
   words: `${path}.call`,
   data: `${path}.rdb`,
   outcome: `${path}.outcome`,
 });
 
 /** Path of the marker file that tells applications not to send this script's calls to the debugger. */
-export const passFile = (directory: string, script: string): string => `${directory}/${script}.pass`;
+export const skipMarkerPath = (directory: string, script: string): string => `${directory}/${script}.pass`;
 
 /** Longest sleep between polls for the result. The first polls are quicker. */
 const MAX_POLL_SLEEP_MS = 20;
@@ -37,24 +37,24 @@ export class CallDirectory {
   readonly #world = new RealWorld();
   /** A random prefix that keeps file names unique, because other threads and processes write to the same directory. */
   readonly #prefix = this.#world.randomName(8);
-  #count = 0;
+  #callCount = 0;
 
   constructor(path: string) {
     this.#path = path;
   }
 
   /** Whether the debugger wants to intercept a script, identified by its SHA1 or function name. */
-  wants(script: string): boolean {
-    return !existsSync(passFile(this.#path, script)) && existsSync(`${this.#path}/${PID_FILE}`);
+  shouldIntercept(script: string): boolean {
+    return !existsSync(skipMarkerPath(this.#path, script)) && existsSync(`${this.#path}/${PID_FILE}`);
   }
 
   /**
    * Sends a call to the debugger and blocks until it has a result. Returns undefined if the call should run locally
    * instead.
    */
-  exchange<Outcome>(words: object, data: Uint8Array): Outcome | undefined {
-    const path = `${this.#path}/${this.#prefix}-${++this.#count}`;
-    const files = callFiles(path);
+  sendCallAndWait<Outcome>(words: object, data: Uint8Array): Outcome | undefined {
+    const path = `${this.#path}/${this.#prefix}-${++this.#callCount}`;
+    const files = callFilePaths(path);
     const sinceMs = this.#world.monotonicMs();
     try {
       writeFileSync(files.data, data);

@@ -8,12 +8,12 @@
  */
 import type { Reply } from '../../../base/reply.ts';
 import type { ScriptRunOptions } from '../../../base/script-call.ts';
-import { LuaError, type LuaRun, type LuaVm, withTables } from '../../../vm/index.ts';
+import { LuaError, type LuaRun, type LuaVm, withValkeyTables } from '../../../vm/index.ts';
 import type { ActiveCall } from '../../../vm/trace/active-call.ts';
 import { fromLua } from '../from-lua.ts';
-import { stopError } from '../run/lua-runner.ts';
-import { RunBudget, Stop } from '../run-budget.ts';
-import { failureReply } from '../script-error.ts';
+import { stopToLuaError } from '../run/lua-runner.ts';
+import { RunBudget, StopRequest } from '../run-budget.ts';
+import { buildFailureReply } from '../script-error.ts';
 import type { LibraryListener } from './observed-library.ts';
 import type { LoadedProgram, Program } from './program.ts';
 import { CallRecord, type DebugData, type RecordedCall, type Write } from './replay.ts';
@@ -27,13 +27,13 @@ export interface LineEvent {
   /** The current stack frame, linked to its callers. Valid until the script resumes. */
   readonly call: ActiveCall;
   /** Whether the script has called `redis.breakpoint()` since the previous line. */
-  readonly isRequested: boolean;
+  readonly isBreakpointRequested: boolean;
 }
 
 /** Listener for the script's commands, errors and output. It isn't notified while the script is being replayed. */
 export interface DebugListener extends LibraryListener {
-  called(argv: RecordedCall['argv']): void;
-  replied(call: RecordedCall): void;
+  onCall(argv: RecordedCall['argv']): void;
+  onReply(call: RecordedCall): void;
 }
 
 /**
@@ -44,23 +44,23 @@ export type UserAction<Result = unknown> = (vm: LuaVm, call: ActiveCall | undefi
 
 interface RecordedAction {
   readonly step: number;
-  readonly act: UserAction;
+  readonly action: UserAction;
 }
 
 type ShouldPause = (event: LineEvent) => boolean;
 
 /** The run in progress. */
-interface Machine extends LoadedProgram {
+interface ActiveRun extends LoadedProgram {
   readonly run: LuaRun;
   readonly budget: RunBudget;
 }
 
 const SILENT_LISTENER: DebugListener = {
-  called: () => {},
-  replied: () => {},
-  failed: () => {},
-  printed: () => {},
-  reachedBreakpoint: () => {},
+  onCall: () => {},
+  onReply: () => {},
+  onError: () => {},
+  onDebugPrint: () => {},
+  onBreakpoint: () => {},
 };
 
 /** Only the debugger may pause the script; it is never time-sliced. */
@@ -68,26 +68,26 @@ const NO_TIME_SLICING: ScriptRunOptions = { maySuspend: false };
 
 export class Debuggee {
   readonly #program: Program;
-  readonly #record: CallRecord;
+  readonly #callRecord: CallRecord;
   readonly #listener: DebugListener;
   readonly #userCodeLimits: ScriptRunOptions;
   /** The listener to notify: `#listener`, or a no-op listener during a replay. */
   #activeListener: DebugListener;
-  #machine: Machine | undefined;
+  #activeRun: ActiveRun | undefined;
   #step = 0;
-  #stop: LineEvent | undefined;
+  #pausedAt: LineEvent | undefined;
   #reply: Reply | undefined;
   #actions: RecordedAction[] = [];
-  #decide: ShouldPause = () => true;
+  #shouldPause: ShouldPause = () => true;
   /**
    * The user's code to run the next time the VM is entered, after which the script stays paused. If this is undefined,
    * the script resumes instead.
    */
-  #waiting: { readonly act: UserAction; readonly done: (result: unknown) => void } | undefined;
-  #isWoken = false;
+  #pendingAction: { readonly act: UserAction; readonly done: (result: unknown) => void } | undefined;
+  #wasJustResumed = false;
   /** The chunk's main function. For a library, it runs while the library loads. */
-  #main: ActiveCall['proto'] | undefined;
-  #isRequested = false;
+  #mainProto: ActiveCall['proto'] | undefined;
+  #isBreakpointRequested = false;
   readonly #frameStartSteps = new WeakMap<ActiveCall, number>();
   /**
    * Set once the script has failed, so that we don't pause in the error object's metamethods, which may still run
@@ -101,15 +101,15 @@ export class Debuggee {
     this.#userCodeLimits = { maySuspend: false, limits: { timeoutMs: limitMs } };
     this.#listener = debugListener;
     this.#activeListener = debugListener;
-    this.#record = new CallRecord(data, {
-      called: (argv) => this.#activeListener.called(argv),
-      replied: (call) => this.#activeListener.replied(call),
+    this.#callRecord = new CallRecord(data, {
+      onCall: (argv) => this.#activeListener.onCall(argv),
+      onReply: (call) => this.#activeListener.onReply(call),
     });
   }
 
   /** The line where the script is paused, or undefined if it hasn't started or has finished. */
-  get stop(): LineEvent | undefined {
-    return this.#stop;
+  get pausedAt(): LineEvent | undefined {
+    return this.#pausedAt;
   }
 
   /** The script's reply, once it has finished. */
@@ -124,17 +124,17 @@ export class Debuggee {
 
   /** The commands that the script has called so far, starting at index `first`. */
   callsFrom(first: number): readonly RecordedCall[] {
-    return this.#record.callsFrom(first);
+    return this.#callRecord.callsFrom(first);
   }
 
   /** The number of commands that the script has called so far. */
   get callCount(): number {
-    return this.#record.count;
+    return this.#callRecord.count;
   }
 
   /** The script's function prototypes, the main function first. Empty until the script has started. */
   get functions(): readonly ActiveCall['proto'][] {
-    const all = this.#main === undefined ? [] : [this.#main];
+    const all = this.#mainProto === undefined ? [] : [this.#mainProto];
     for (const proto of all) all.push(...proto.children);
     return all;
   }
@@ -146,72 +146,72 @@ export class Debuggee {
   }
 
   get vm(): LuaVm {
-    return this.#startedMachine.vm;
+    return this.#startedRun.vm;
   }
 
   /** The step at which a stack frame was entered. This identifies the frame across replays. */
-  beginningOf(call: ActiveCall): number {
+  entryStepOf(call: ActiveCall): number {
     return this.#frameStartSteps.get(call) ?? 0;
   }
 
   /** Resumes until `decide` returns true for a line, or the script finishes. */
-  goOn(decide: ShouldPause): void {
-    this.#decide = decide;
+  resumeUntil(decide: ShouldPause): void {
+    this.#shouldPause = decide;
     if (this.#reply === undefined) this.#run();
   }
 
   /**
-   * Runs `act` as if the script had done it just before the current line, and discards everything recorded after this
-   * point. Returns the result, or undefined if the script has finished or `act` threw (the script then continues with
+   * Runs `action` as if the script had done it just before the current line, and discards everything recorded after this
+   * point. Returns the result, or undefined if the script has finished or `action` threw (the script then continues with
    * that error).
    */
-  act<Result>(act: UserAction<Result>): Result | undefined {
-    if (this.#stop === undefined) return undefined;
-    this.#record.discardLaterCalls();
+  runAction<Result>(act: UserAction<Result>): Result | undefined {
+    if (this.#pausedAt === undefined) return undefined;
+    this.#callRecord.discardLaterCalls();
     this.#actions = this.#actions.filter(({ step }) => step <= this.#step);
     let result: Result | undefined;
-    this.#waiting = { act, done: (value) => (result = value as Result) };
+    this.#pendingAction = { act, done: (value) => (result = value as Result) };
     this.#run();
     return result;
   }
 
   /**
-   * Runs `act` to inspect the script, at a pause or inside a `decide` callback. It must have no side effects and can't
+   * Runs `action` to inspect the script, at a pause or inside a `decide` callback. It must have no side effects and can't
    * call commands.
    */
-  look<Result>(act: UserAction<Result>): Result {
-    this.#record.isClosed = true;
+  inspect<Result>(act: UserAction<Result>): Result {
+    this.#callRecord.rejectsCommands = true;
     try {
-      return this.#perform(act, this.#stop?.call);
+      return this.#performAction(act, this.#pausedAt?.call);
     } finally {
-      this.#record.isClosed = false;
+      this.#callRecord.rejectsCommands = false;
     }
   }
 
   /** Runs a read-only command against the data as of the current line. */
-  readData(argv: RecordedCall['argv']): Reply {
-    return this.#record.look(argv);
+  runReadOnlyCommand(argv: RecordedCall['argv']): Reply {
+    return this.#callRecord.runReadOnlyCommand(argv);
   }
 
   /** The script's writes up to the current line, as replayable commands. */
   get effects(): readonly Write[] {
-    return this.#record.effects;
+    return this.#callRecord.effects;
   }
 
   /** Goes back to a step that the script has already reached. */
-  goTo(step: number): void {
-    this.#replaySilently(() => this.goOn((event) => event.step === step));
+  rewindTo(step: number): void {
+    this.#replaySilently(() => this.resumeUntil((event) => event.step === step));
   }
 
   /**
    * Replays the script to find the last step before the current one for which `matches` returns true. This moves the
-   * script, so the caller must call `goTo` afterwards.
+   * script, so the caller must call `rewindTo` afterwards.
    */
-  lastBefore(matches: ShouldPause): number | undefined {
+  findPreviousStep(matches: ShouldPause): number | undefined {
     const end = this.#reply === undefined ? this.#step : Number.POSITIVE_INFINITY;
     let last: number | undefined;
     this.#replaySilently(() =>
-      this.goOn((event) => {
+      this.resumeUntil((event) => {
         if (event.step >= end) return true;
         if (matches(event)) last = event.step;
         return false;
@@ -221,14 +221,14 @@ export class Debuggee {
   }
 
   /** Terminates the script with an error that it can't catch. */
-  end(message: string): void {
-    this.#machine?.run.end(new Stop(message));
+  terminate(message: string): void {
+    this.#activeRun?.run.end(new StopRequest(message));
     this.#run();
   }
 
   /** Restarts the script and runs `action` without notifying the listener. */
   #replaySilently(action: () => void): void {
-    this.#machine = undefined;
+    this.#activeRun = undefined;
     this.#reply = undefined;
     this.#activeListener = SILENT_LISTENER;
     try {
@@ -238,37 +238,37 @@ export class Debuggee {
     }
   }
 
-  get #startedMachine(): Machine {
-    this.#machine ??= this.#withTables(() => this.#begin());
-    return this.#machine;
+  get #startedRun(): ActiveRun {
+    this.#activeRun ??= this.#withProductTables(() => this.#startRun());
+    return this.#activeRun;
   }
 
   /**
    * Runs `action` with Redis's or Valkey's implementation of Lua tables, whichever is being emulated. Every call into
    * the VM must be wrapped like this.
    */
-  #withTables<Result>(action: () => Result): Result {
-    return withTables(this.#record.compat.product === 'valkey', action);
+  #withProductTables<Result>(action: () => Result): Result {
+    return withValkeyTables(this.#callRecord.compat.product === 'valkey', action);
   }
 
-  #begin(): Machine {
-    this.#record.rewind();
+  #startRun(): ActiveRun {
+    this.#callRecord.rewind();
     this.#step = 0;
-    this.#stop = undefined;
+    this.#pausedAt = undefined;
     this.#isFailing = false;
     const listener: LibraryListener = {
-      failed: (message) => this.#activeListener.failed(message),
-      printed: (values) => this.#activeListener.printed(values),
-      reachedBreakpoint: () => {
-        this.#isRequested = true;
-        this.#activeListener.reachedBreakpoint();
+      onError: (message) => this.#activeListener.onError(message),
+      onDebugPrint: (values) => this.#activeListener.onDebugPrint(values),
+      onBreakpoint: () => {
+        this.#isBreakpointRequested = true;
+        this.#activeListener.onBreakpoint();
       },
     };
-    const hook = { stop: (call: ActiveCall, line: number) => this.#line(call, line) };
-    const loaded = this.#program.load({ host: this.#record, hook, listener });
+    const hook = { shouldPause: (call: ActiveCall, line: number) => this.#onLine(call, line) };
+    const loaded = this.#program.load({ host: this.#callRecord, hook, listener });
     const budget = new RunBudget(
       loaded.vm,
-      () => this.#record.monotonicMs(),
+      () => this.#callRecord.monotonicMs(),
       () => {},
     );
     budget.begin(NO_TIME_SLICING);
@@ -277,32 +277,32 @@ export class Debuggee {
 
   /** Runs until the script pauses or finishes. */
   #run(): void {
-    this.#withTables(() => this.#runToStop());
+    this.#withProductTables(() => this.#runUntilPaused());
   }
 
-  #runToStop(): void {
-    const machine = this.#startedMachine;
-    this.#isWoken = true;
+  #runUntilPaused(): void {
+    const machine = this.#startedRun;
+    this.#wasJustResumed = true;
     try {
       let results = machine.run.step();
-      while (results === undefined && this.#stop === undefined) results = machine.run.step();
+      while (results === undefined && this.#pausedAt === undefined) results = machine.run.step();
       if (results !== undefined) this.#finish(fromLua(results[0], machine.state.resp));
     } catch (thrown) {
-      const error = stopError(thrown) ?? thrown;
+      const error = stopToLuaError(thrown) ?? thrown;
       if (!(error instanceof LuaError)) throw error;
       this.#isFailing = true;
       this.#finish(
-        failureReply(machine.vm, error, {
+        buildFailureReply(machine.vm, error, {
           name: this.#program.name,
           body: machine.body,
-          compat: this.#record.compat,
+          compat: this.#callRecord.compat,
         }),
       );
     }
   }
 
   #finish(reply: Reply): void {
-    this.#stop = undefined;
+    this.#pausedAt = undefined;
     this.#reply = reply;
   }
 
@@ -310,42 +310,48 @@ export class Debuggee {
    * The line hook. It is called before each line, and again each time the debugger re-enters a paused script. Returns
    * whether to pause.
    */
-  #line(call: ActiveCall, line: number): boolean {
-    this.#main ??= call.proto;
-    if (this.#machine === undefined || this.#isFailing) return false;
-    if (this.#stop !== undefined) return this.#wake();
-    this.#isWoken = false;
+  #onLine(call: ActiveCall, line: number): boolean {
+    this.#mainProto ??= call.proto;
+    if (this.#activeRun === undefined || this.#isFailing) return false;
+    if (this.#pausedAt !== undefined) return this.#runPendingAction();
+    this.#wasJustResumed = false;
     const step = ++this.#step;
-    this.#record.place = { step, line };
+    this.#callRecord.position = { step, line };
     if (!this.#frameStartSteps.has(call)) this.#frameStartSteps.set(call, step);
-    const event = { step, line, source: call.proto.source, call, isRequested: this.#isRequested };
-    this.#isRequested = false;
-    for (const each of this.#actions) if (each.step === step) this.#perform(each.act, call);
-    if (!this.#decide(event)) return false;
-    this.#stop = event;
+    const event = {
+      step,
+      line,
+      source: call.proto.source,
+      call,
+      isBreakpointRequested: this.#isBreakpointRequested,
+    };
+    this.#isBreakpointRequested = false;
+    for (const each of this.#actions) if (each.step === step) this.#performAction(each.action, call);
+    if (!this.#shouldPause(event)) return false;
+    this.#pausedAt = event;
     return true;
   }
 
-  #wake(): boolean {
-    const stop = this.#stop;
-    const waiting = this.#waiting;
-    this.#stop = undefined;
+  #runPendingAction(): boolean {
+    const stop = this.#pausedAt;
+    const waiting = this.#pendingAction;
+    this.#pausedAt = undefined;
     // Only run the pending action if the debugger has resumed the script. Code that can't be suspended, such as a
     // metamethod called by a builtin, reaches the next line without pausing and also ends up here.
-    if (!this.#isWoken || waiting === undefined) return false;
-    this.#isWoken = false;
-    this.#waiting = undefined;
-    this.#actions.push({ step: this.#step, act: waiting.act });
-    waiting.done(this.#perform(waiting.act, stop?.call));
-    this.#stop = stop;
+    if (!this.#wasJustResumed || waiting === undefined) return false;
+    this.#wasJustResumed = false;
+    this.#pendingAction = undefined;
+    this.#actions.push({ step: this.#step, action: waiting.act });
+    waiting.done(this.#performAction(waiting.act, stop?.call));
+    this.#pausedAt = stop;
     return true;
   }
 
-  #perform<Result>(act: UserAction<Result>, call: ActiveCall | undefined): Result {
-    const { vm, budget } = this.#startedMachine;
+  #performAction<Result>(act: UserAction<Result>, call: ActiveCall | undefined): Result {
+    const { vm, budget } = this.#startedRun;
     budget.begin(this.#userCodeLimits);
     try {
-      return this.#withTables(() => act(vm, call));
+      return this.#withProductTables(() => act(vm, call));
     } finally {
       budget.begin(NO_TIME_SLICING);
     }

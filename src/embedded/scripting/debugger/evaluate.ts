@@ -12,8 +12,8 @@ import {
   type LuaVm,
   Unwind,
 } from '../../../vm/index.ts';
-import { Stop } from '../run-budget.ts';
-import { messageOf } from '../script-error.ts';
+import { StopRequest } from '../run-budget.ts';
+import { errorValueToMessage } from '../script-error.ts';
 import { EVAL_CHUNK } from './program.ts';
 
 /** The value of the evaluated code, or its error message. */
@@ -21,13 +21,13 @@ export type Evaluation = { readonly value: LuaValue } | { readonly error: string
 
 /** Runs `code` as an expression or, if that doesn't compile, as a statement. */
 export function evaluate(vm: LuaVm, code: string): Evaluation {
-  return attempt(vm, () => first(vm.call(compile(vm, code))));
+  return catchAsEvaluation(vm, () => first(vm.call(compile(vm, code))));
 }
 
 /** Calls redis.call. */
 export function callCommand(vm: LuaVm, argv: readonly string[]): Evaluation {
   const library = vm.globals.get('redis') as LuaTable;
-  return attempt(vm, () => first(vm.call(library.get('call'), ...argv)));
+  return catchAsEvaluation(vm, () => first(vm.call(library.get('call'), ...argv)));
 }
 
 function compile(vm: LuaVm, code: string): LuaFunction {
@@ -40,12 +40,13 @@ function compile(vm: LuaVm, code: string): LuaFunction {
 }
 
 /** Runs Lua code and converts any Lua error to a message. */
-export function attempt(vm: LuaVm, action: () => LuaValue): Evaluation {
+export function catchAsEvaluation(vm: LuaVm, action: () => LuaValue): Evaluation {
   try {
     return { value: action() };
   } catch (thrown) {
     if (thrown instanceof LuaError) return { error: errorText(vm, thrown.value) };
-    if (thrown instanceof Unwind && thrown.reason instanceof Stop) return { error: thrown.reason.message };
+    if (thrown instanceof Unwind && thrown.reason instanceof StopRequest)
+      return { error: thrown.reason.message };
     throw thrown;
   }
 }
@@ -58,5 +59,5 @@ export function stripPosition(message: string): string {
 }
 
 function errorText(vm: LuaVm, value: LuaValue): string {
-  return value instanceof LuaTable ? messageOf(vm, value) : bytes(vm.host.rawText(value));
+  return value instanceof LuaTable ? errorValueToMessage(vm, value) : bytes(vm.host.rawToString(value));
 }

@@ -33,12 +33,13 @@ function parseExpression(expression: string): Proto | string {
   try {
     return parse(`return ${expression}\n`, EVAL_CHUNK);
   } catch (thrown) {
-    if (thrown instanceof LuaError) return describe(expression, stripPosition(String(thrown.value)));
+    if (thrown instanceof LuaError)
+      return describeSyntaxError(expression, stripPosition(String(thrown.value)));
     throw thrown;
   }
 }
 
-function describe(expression: string, message: string): string {
+function describeSyntaxError(expression: string, message: string): string {
   const reason = message.replaceAll("'<eof>'", 'end of input');
   const advice = / near '='$/.test(reason) ? '; use == to compare' : '';
   return `${expression} is not a valid expression (${reason}${advice})`;
@@ -53,7 +54,7 @@ function globalsOf(proto: Proto): string[] {
 }
 
 /** Whether a variable may be visible at a line, either in that line's function or in a possible caller. */
-export function mayExist(functions: readonly Proto[], line: number, name: string): boolean {
+export function mayBeInScope(functions: readonly Proto[], line: number, name: string): boolean {
   return functions.some(({ lines, locals, upvalues }) => {
     if (upvalues.some((upvalue) => upvalue.name === name)) return true;
     const isHere = lines.includes(line);

@@ -6,19 +6,19 @@ import { LuaError, type LuaFunction, type LuaValue, type LuaVm, listOf } from '.
 import type { ActiveCall, Variable } from '../../../vm/trace/active-call.ts';
 import { EVAL_CHUNK } from './program.ts';
 
-interface Form {
+interface EvaluationMode {
   readonly mayBeStatement: boolean;
 }
 
 export class Expression {
   readonly text: string;
-  readonly #words: readonly string[];
+  readonly #identifiers: readonly string[];
   /** Cached per VM and set of visible variables, because breakpoint conditions are evaluated often. */
   readonly #compiled = new WeakMap<LuaVm, Map<string, LuaFunction>>();
 
   constructor(text: string) {
     this.text = text;
-    this.#words = [...new Set(text.match(/[A-Za-z_]\w*/g) ?? [])];
+    this.#identifiers = [...new Set(text.match(/[A-Za-z_]\w*/g) ?? [])];
   }
 
   /**
@@ -26,7 +26,7 @@ export class Expression {
    * @throws LuaError
    */
   evaluate(vm: LuaVm, call: ActiveCall | undefined): LuaValue {
-    return this.#run(vm, this.#variables(call), { mayBeStatement: false })[0];
+    return this.#run(vm, this.#findReferencedVariables(call), { mayBeStatement: false })[0];
   }
 
   /**
@@ -34,17 +34,17 @@ export class Expression {
    * @throws LuaError
    */
   execute(vm: LuaVm, call: ActiveCall | undefined): LuaValue {
-    const variables = this.#variables(call);
+    const variables = this.#findReferencedVariables(call);
     const [result, ...values] = this.#run(vm, variables, { mayBeStatement: true });
     for (const [i, variable] of variables.entries()) variable.value = values[i];
     return result;
   }
 
-  #variables(call: ActiveCall | undefined): readonly Variable[] {
-    return this.#words.flatMap((name) => findVariable(call, name) ?? []);
+  #findReferencedVariables(call: ActiveCall | undefined): readonly Variable[] {
+    return this.#identifiers.flatMap((name) => findVariable(call, name) ?? []);
   }
 
-  #run(vm: LuaVm, variables: readonly Variable[], form: Form): readonly LuaValue[] {
+  #run(vm: LuaVm, variables: readonly Variable[], form: EvaluationMode): readonly LuaValue[] {
     const names = variables.map(({ name }) => name).join(',');
     let compiled = this.#compiled.get(vm);
     if (compiled === undefined) this.#compiled.set(vm, (compiled = new Map()));
@@ -59,7 +59,7 @@ export class Expression {
   }
 
   /** Compiles a function that takes the variables' values, and returns the result followed by their new values. */
-  #compile(vm: LuaVm, names: string, { mayBeStatement }: Form): LuaFunction {
+  #compile(vm: LuaVm, names: string, { mayBeStatement }: EvaluationMode): LuaFunction {
     const around = (body: string): string =>
       names === ''
         ? `return (function() ${body}\nend)()`

@@ -7,20 +7,20 @@ import type { ActiveCall } from '../../../vm/trace/active-call.ts';
 import type { Debuggee, LineEvent } from './debuggee.ts';
 import { stripPosition } from './evaluate.ts';
 import type { Expression } from './expression.ts';
-import { callsOf } from './stack.ts';
-import { type Tracker, valueAt, Watches, type Writes } from './watch.ts';
+import { callStackOf } from './stack.ts';
+import { type ChangeTracker, evaluateAt, Watches, type WritePredicate } from './watch.ts';
 
 /** Chunk names of scripts and libraries. Any other chunk comes from `loadstring`. */
 const USER_CHUNKS: ReadonlySet<string> = new Set(['user_script', 'user_function']);
 
 /** The script is paused after running this long. The clock is checked every `LINES_PER_CLOCK_CHECK` lines. */
-const LIMIT_MS = 5000;
+const RUN_LIMIT_MS = 5000;
 const LINES_PER_CLOCK_CHECK = 1024;
 /** Length of a time slice, after which the caller may interrupt the script. */
 const SLICE_MS = 50;
 
 /** Step into, step over, step out, or continue (`on`). */
-export type Move = 'into' | 'over' | 'out' | 'on';
+export type StepKind = 'into' | 'over' | 'out' | 'on';
 export type Direction = 'forward' | 'back';
 
 /**
@@ -40,7 +40,7 @@ export const INTERRUPTED: StopReason = { kind: 'pause', text: 'interrupted' };
 const FIRST_LINE: StopReason = { kind: 'entry', text: 'reached the first line' };
 const TIMED_OUT: StopReason = {
   kind: 'pause',
-  text: `still running after ${LIMIT_MS / 1000} s, possibly an infinite loop`,
+  text: `still running after ${RUN_LIMIT_MS / 1000} s, possibly an infinite loop`,
 };
 
 export class Navigator {
@@ -50,7 +50,7 @@ export class Navigator {
   readonly breakpoints = new Map<number, Expression | undefined>();
   readonly watches: Watches;
 
-  constructor(debuggee: Debuggee, writes: Writes, clock: () => number) {
+  constructor(debuggee: Debuggee, writes: WritePredicate, clock: () => number) {
     this.#debuggee = debuggee;
     this.#clock = clock;
     this.watches = new Watches(debuggee, writes);
@@ -60,23 +60,23 @@ export class Navigator {
    * Returns an ID for the stack frame at `level`, where 0 is the innermost frame. The ID is the number of the step at
    * which the frame was entered, so it stays the same when the script is replayed.
    */
-  functionAt(level: number): number {
-    const call = callsOf(this.#debuggee.stop?.call)[level];
-    return call === undefined ? 1 : this.#debuggee.beginningOf(call);
+  frameIdAt(level: number): number {
+    const call = callStackOf(this.#debuggee.pausedAt?.call)[level];
+    return call === undefined ? 1 : this.#debuggee.entryStepOf(call);
   }
 
   /** Whether the script is paused at a breakpoint. */
   get isAtBreakpoint(): boolean {
-    const { stop } = this.#debuggee;
-    return stop !== undefined && this.#reasonAt(stop, []) !== undefined;
+    const { pausedAt } = this.#debuggee;
+    return pausedAt !== undefined && this.#stopReasonAt(pausedAt, []) !== undefined;
   }
 
   /**
    * Steps or continues, forwards or backwards. Returns why the script paused early, or undefined if it reached its
    * destination.
    */
-  move(move: Move, direction: Direction): StopReason | undefined {
-    if (direction === 'back') return this.#back(move);
+  move(move: StepKind, direction: Direction): StopReason | undefined {
+    if (direction === 'back') return this.#moveBack(move);
     const slices = this.forward(move);
     let slice = slices.next();
     while (slice.done !== true) slice = slices.next();
@@ -87,48 +87,48 @@ export class Navigator {
    * Moves forward in time slices. The script is paused between slices, and stays there if the caller stops iterating. A
    * numeric goal is a step number; breakpoints and watches are ignored on the way to it.
    */
-  *forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
+  *forward(goal: StepKind | number): Generator<undefined, StopReason | undefined> {
     const isFar = typeof goal === 'number';
-    const isEnd = isFar ? ({ step }: LineEvent) => step >= goal : this.#endOf(goal);
-    let trackers = this.watches.track(this.#debuggee.stop);
+    const isEnd = isFar ? ({ step }: LineEvent) => step >= goal : this.#pausePredicateFor(goal);
+    let trackers = this.watches.createTrackers(this.#debuggee.pausedAt);
     const sinceMs = this.#clock();
     let sliceMs = sinceMs;
     let reason: StopReason | undefined;
     for (let isPaused = true; isPaused; ) {
       isPaused = false;
-      this.#debuggee.goOn((event) => {
+      this.#debuggee.resumeUntil((event) => {
         isPaused = false;
         if (!USER_CHUNKS.has(event.source)) return false;
-        reason = isFar ? undefined : this.#reasonAt(event, trackers);
+        reason = isFar ? undefined : this.#stopReasonAt(event, trackers);
         if (reason !== undefined || isEnd(event)) return true;
         if (event.step % LINES_PER_CLOCK_CHECK !== 0) return false;
         const nowMs = this.#clock();
-        if (nowMs - sinceMs >= LIMIT_MS) reason = TIMED_OUT;
+        if (nowMs - sinceMs >= RUN_LIMIT_MS) reason = TIMED_OUT;
         else isPaused = nowMs - sliceMs >= SLICE_MS;
         return isPaused || reason !== undefined;
       });
       if (!isPaused) continue;
       yield;
       // The user may have changed the watches between slices.
-      trackers = this.watches.track(this.#debuggee.stop);
+      trackers = this.watches.createTrackers(this.#debuggee.pausedAt);
       sliceMs = this.#clock();
     }
     return reason;
   }
 
-  #back(move: Move): StopReason | undefined {
+  #moveBack(move: StepKind): StopReason | undefined {
     if (move === 'into') return this.#stepBack();
-    const isEnd = this.#endOf(move);
-    const trackers = this.watches.track(undefined);
+    const isEnd = this.#pausePredicateFor(move);
+    const trackers = this.watches.createTrackers(undefined);
     let reason: StopReason | undefined;
-    const step = this.#debuggee.lastBefore((event) => {
+    const step = this.#debuggee.findPreviousStep((event) => {
       if (!USER_CHUNKS.has(event.source)) return false;
-      const found = this.#reasonAt(event, trackers);
+      const found = this.#stopReasonAt(event, trackers);
       if (found === undefined && !isEnd(event)) return false;
       reason = found;
       return true;
     });
-    this.#debuggee.goTo(step ?? 1);
+    this.#debuggee.rewindTo(step ?? 1);
     return step === undefined ? FIRST_LINE : reason;
   }
 
@@ -140,8 +140,8 @@ export class Navigator {
     const debuggee = this.#debuggee;
     let step = debuggee.reply === undefined ? debuggee.step - 1 : debuggee.step;
     if (step < 1) return FIRST_LINE;
-    do debuggee.goTo(step--);
-    while (step > 0 && !USER_CHUNKS.has(debuggee.stop?.source ?? ''));
+    do debuggee.rewindTo(step--);
+    while (step > 0 && !USER_CHUNKS.has(debuggee.pausedAt?.source ?? ''));
     return undefined;
   }
 
@@ -149,24 +149,24 @@ export class Navigator {
    * Returns a predicate for the line where a step into, over or out should pause. Stack frames are identified by the
    * step number at which they were entered.
    */
-  #endOf(move: Move): (event: LineEvent) => boolean {
+  #pausePredicateFor(move: StepKind): (event: LineEvent) => boolean {
     if (move === 'into') return () => true;
     if (move === 'on') return () => false;
     const running = new Set<number>();
-    const { stop } = this.#debuggee;
-    if (stop === undefined) running.add(1);
-    for (let call: ActiveCall | undefined = stop?.call; call !== undefined; call = call.caller)
-      if (move === 'over' || call !== stop?.call) running.add(this.#debuggee.beginningOf(call));
-    return ({ call }) => running.has(this.#debuggee.beginningOf(call));
+    const { pausedAt } = this.#debuggee;
+    if (pausedAt === undefined) running.add(1);
+    for (let call: ActiveCall | undefined = pausedAt?.call; call !== undefined; call = call.caller)
+      if (move === 'over' || call !== pausedAt?.call) running.add(this.#debuggee.entryStepOf(call));
+    return ({ call }) => running.has(this.#debuggee.entryStepOf(call));
   }
 
-  #reasonAt(event: LineEvent, trackers: readonly Tracker[]): StopReason | undefined {
+  #stopReasonAt(event: LineEvent, trackers: readonly ChangeTracker[]): StopReason | undefined {
     const changes = trackers.flatMap((tracker) => tracker(event) ?? []);
     if (changes.length > 0) return { kind: 'watch', text: changes.join(', ') };
-    if (event.isRequested) return { kind: 'breakpoint', text: 'redis.breakpoint()' };
+    if (event.isBreakpointRequested) return { kind: 'breakpoint', text: 'redis.breakpoint()' };
     const condition = this.breakpoints.get(event.line);
     if (condition === undefined) return this.breakpoints.has(event.line) ? BREAKPOINT : undefined;
-    const result = valueAt(this.#debuggee, condition, event);
+    const result = evaluateAt(this.#debuggee, condition, event);
     // Stop if the condition throws. Otherwise the user would never find out why the breakpoint isn't hit.
     if ('error' in result)
       return {

@@ -13,25 +13,25 @@ import {
 
 export interface LibraryListener {
   /** Called when a `redis.*` function raises or returns an error. */
-  failed(message: string): void;
+  onError(message: string): void;
   /** Called by `redis.debug`. */
-  printed(values: readonly LuaValue[]): void;
+  onDebugPrint(values: readonly LuaValue[]): void;
   /** Called by `redis.breakpoint`. */
-  reachedBreakpoint(): void;
+  onBreakpoint(): void;
 }
 
 /**
  * Returns working versions of `redis.breakpoint` and `redis.debug`. Outside the debugger, these two functions do
- * nothing. The result is used in place of `SCRIPT_MEMBERS`, and lists its members in the same order.
+ * nothing. The result is used in place of `SCRIPT_ONLY_MEMBERS`, and lists its members in the same order.
  */
 export function debugMembers(listener: LibraryListener): Library {
   return {
     breakpoint: () => {
-      listener.reachedBreakpoint();
+      listener.onBreakpoint();
       return true;
     },
     debug: (...args) => {
-      listener.printed(args);
+      listener.onDebugPrint(args);
       return NONE;
     },
     replicate_commands: () => true,
@@ -43,11 +43,11 @@ export function withErrorReporting(library: Library, listener: LibraryListener):
   const members: Record<string, Library[string]> = {};
   for (const [name, member] of Object.entries(library))
     members[name] =
-      typeof member === 'function' ? observedFunction(member as LuaFunction, name, listener) : member;
+      typeof member === 'function' ? wrapWithErrorReporting(member as LuaFunction, name, listener) : member;
   return members;
 }
 
-function observedFunction(fn: LuaFunction, name: string, listener: LibraryListener): LuaFunction {
+function wrapWithErrorReporting(fn: LuaFunction, name: string, listener: LibraryListener): LuaFunction {
   return (...args) => {
     const [given] = args;
     let result: ReturnType<LuaFunction>;
@@ -59,7 +59,7 @@ function observedFunction(fn: LuaFunction, name: string, listener: LibraryListen
     }
     // redis-server logs the argument of `redis.error_reply` with a leading dash, as in RESP.
     if (name === 'error_reply' && args.length === 1 && typeof given === 'string')
-      listener.failed(given.startsWith('-') ? given : `-${given}`);
+      listener.onError(given.startsWith('-') ? given : `-${given}`);
     else if (name === 'pcall' || name.endsWith('_reply')) reportError(result as LuaValue, listener);
     return result;
   };
@@ -69,5 +69,5 @@ function observedFunction(fn: LuaFunction, name: string, listener: LibraryListen
 function reportError(error: LuaValue, listener: LibraryListener): void {
   if (!(error instanceof LuaTable) || error.get('ignore_error_stats_update') === true) return;
   const text = error.get('err');
-  if (typeof text === 'string') listener.failed(text.replace(/^ERR /, ''));
+  if (typeof text === 'string') listener.onError(text.replace(/^ERR /, ''));
 }

@@ -4,14 +4,14 @@ import type { ScriptArguments } from '../../../base/script-call.ts';
 import { type LuaFunction, type LuaValue, type LuaVm, NONE } from '../../../vm/index.ts';
 import { Random, type RandomState } from '../../../vm/stdlib/random.ts';
 import { type LuaHook, setHook } from '../../../vm/trace/hook.ts';
-import { HANDLER_NAME } from '../error-object.ts';
+import { HANDLER_CHUNK } from '../error-object.ts';
 import { parseLibraryShebang } from '../function/library-head.ts';
-import { makeRegisterFunction, type Registration } from '../function/register.ts';
+import { makeRegisterFunction, type RegisteredFunctions } from '../function/register.ts';
 import type { ScriptHost } from '../host.ts';
 import { logMembers, type RunState, redisLibrary, sha1Hex } from '../redis-library.ts';
-import { loadGlobals, makeSandbox } from '../sandbox.ts';
+import { createLoadGlobals, makeSandbox } from '../sandbox.ts';
 import { parseShebang } from '../shebang.ts';
-import { argTable, keyTable } from '../to-lua.ts';
+import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import { debugMembers, type LibraryListener, withErrorReporting } from './observed-library.ts';
 
 /** The host, hook and listener that the debugger supplies for a run. */
@@ -49,25 +49,25 @@ export interface Invocation {
 }
 
 /** The program for an EVAL call. The source has already been compiled once, so it has no syntax errors. */
-export function scriptProgram({ source, words, random }: Invocation): Program {
+export function createScriptProgram({ source, words, random }: Invocation): Program {
   const load = ({ host, hook, listener }: DebugHooks): LoadedProgram => {
     const state: RunState = { resp: 2 };
     const { vm } = makeSandbox({
       compat: host.compat,
       clockMs: () => host.monotonicMs(),
       redis: withErrorReporting({ ...redisLibrary(host, state), ...debugMembers(listener) }, listener),
-      random: randomFrom(random),
+      random: restoreRandom(random),
       showsErrorHandler: true,
     });
     const setKeys = vm.globalSetter('KEYS');
     const setArgv = vm.globalSetter('ARGV');
-    watch(vm, hook);
-    const { body } = vm.read(
+    installHook(vm, hook);
+    const { body } = vm.compileLazily(
       parseShebang(source, { ...host.compat, acceptsKeyLocking: true }).body,
       '@user_script',
     );
-    setKeys(keyTable(words));
-    setArgv(argTable(words));
+    setKeys(buildKeysTable(words));
+    setArgv(buildArgvTable(words));
     return { vm, body, args: NONE, state };
   };
   return { name: sha1Hex(source), source, load };
@@ -77,41 +77,41 @@ export function scriptProgram({ source, words, random }: Invocation): Program {
  * The program for an FCALL call. The library is reloaded for every run, because the last run may have changed its
  * variables.
  */
-export function functionProgram({ source, words, random }: Invocation, name: ByteString): Program {
+export function createFunctionProgram({ source, words, random }: Invocation, name: ByteString): Program {
   const load = ({ host, hook, listener }: DebugHooks): LoadedProgram => {
     const state: RunState = { resp: 2 };
     const { vm } = makeSandbox({
       compat: host.compat,
       clockMs: () => host.monotonicMs(),
       redis: withErrorReporting(redisLibrary(host, state), listener),
-      random: randomFrom(random),
+      random: restoreRandom(random),
       showsErrorHandler: false,
     });
-    const registration: Registration = new Map();
+    const registration: RegisteredFunctions = new Map();
     const register_function = makeRegisterFunction(
       () => registration,
       () => true,
     );
     const members = { register_function, ...logMembers(host) };
-    const globals = loadGlobals(vm, members, host.compat);
-    watch(vm, hook);
+    const globals = createLoadGlobals(vm, members, host.compat);
+    installHook(vm, hook);
     const main = vm.compile(parseLibraryShebang(source, host.compat).body, '@user_function');
     vm.withGlobals(globals, () => vm.call(main));
     const found = [...registration.values()].find((each) => each.name.toLowerCase() === name.toLowerCase());
     if (found === undefined) throw new Error(`The library has no function named ${name}`);
-    return { vm, body: found.body, args: [keyTable(words), argTable(words)], state };
+    return { vm, body: found.body, args: [buildKeysTable(words), buildArgvTable(words)], state };
   };
   return { name, source, load };
 }
 
 /** Chunks that aren't the user's script, and so are never stepped through. */
-const SKIPPED_CHUNKS: ReadonlySet<string> = new Set([EVAL_CHUNK, HANDLER_NAME]);
+const SKIPPED_CHUNKS: ReadonlySet<string> = new Set([EVAL_CHUNK, HANDLER_CHUNK]);
 
-function watch(vm: LuaVm, hook: LuaHook): void {
+function installHook(vm: LuaVm, hook: LuaHook): void {
   setHook(vm, { watches: ({ name }) => !SKIPPED_CHUNKS.has(name), ...hook });
 }
 
-function randomFrom(state: RandomState | undefined): Random {
+function restoreRandom(state: RandomState | undefined): Random {
   const random = new Random();
   if (state !== undefined) random.state = state;
   return random;

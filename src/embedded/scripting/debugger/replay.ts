@@ -17,7 +17,7 @@ export interface RecordedCall {
   /** The command's writes, as replayable commands. Empty if they aren't known. */
   readonly effects: readonly Write[];
   /** Whether the command was rejected before it ran. */
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
   /** The step number (see debuggee.ts) and line of the call. */
   readonly step: number;
   readonly line: number;
@@ -25,8 +25,8 @@ export interface RecordedCall {
 
 /** Notified of every call, whether new or replayed. */
 export interface CallListener {
-  called(argv: readonly ByteString[]): void;
-  replied(call: RecordedCall): void;
+  onCall(argv: readonly ByteString[]): void;
+  onReply(call: RecordedCall): void;
 }
 
 /** The data that the script works on. */
@@ -44,7 +44,7 @@ export interface Write {
   readonly argv: readonly ByteString[];
 }
 
-const NO_COMMANDS = new ErrorReply('ERR an inspected expression is not allowed to call commands');
+const COMMANDS_NOT_ALLOWED = new ErrorReply('ERR an inspected expression is not allowed to call commands');
 
 export class CallRecord implements ScriptHost {
   readonly #data: DebugData;
@@ -54,14 +54,14 @@ export class CallRecord implements ScriptHost {
   /** Number of calls made by the current run of the script. */
   #callCount = 0;
   /** Number of recorded calls that have been applied to the data. */
-  #applied = 0;
+  #appliedCount = 0;
   /** Number of `redis.log` calls in the current run, and the most in any run, so that a replay doesn't log twice. */
-  #logged = 0;
-  #allLogged = 0;
+  #logCount = 0;
+  #maxLogCount = 0;
   /** The script's current position. */
-  place = { step: 0, line: 0 };
+  position = { step: 0, line: 0 };
   /** While true, all commands are rejected. */
-  isClosed = false;
+  rejectsCommands = false;
 
   constructor(data: DebugData, listener: CallListener) {
     this.#data = data;
@@ -77,7 +77,7 @@ export class CallRecord implements ScriptHost {
   /** Prepares for replaying the script from the start. */
   rewind(): void {
     this.#callCount = 0;
-    this.#logged = 0;
+    this.#logCount = 0;
   }
 
   /** The number of calls up to the current line. */
@@ -86,14 +86,14 @@ export class CallRecord implements ScriptHost {
   }
 
   /** Runs a read-only command against the data as of the current line. */
-  look(argv: readonly ByteString[]): Reply {
-    this.#catchUp(this.#callCount);
+  runReadOnlyCommand(argv: readonly ByteString[]): Reply {
+    this.#syncDataTo(this.#callCount);
     return this.#data.host.call(argv, 2);
   }
 
   /** The writes up to the current line, as replayable commands. */
   get effects(): readonly Write[] {
-    this.#catchUp(this.#callCount);
+    this.#syncDataTo(this.#callCount);
     return this.#data.effects ?? [];
   }
 
@@ -103,45 +103,45 @@ export class CallRecord implements ScriptHost {
   }
 
   call(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): Reply {
-    if (this.isClosed) return NO_COMMANDS;
-    this.#listener.called(argv);
+    if (this.rejectsCommands) return COMMANDS_NOT_ALLOWED;
+    this.#listener.onCall(argv);
     const call = this.#calls[this.#callCount] ?? this.#run(argv, resp, known);
     this.#callCount++;
-    this.#listener.replied(call);
+    this.#listener.onReply(call);
     return call.reply;
   }
 
   #run(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): RecordedCall {
-    this.#catchUp(this.#calls.length);
+    this.#syncDataTo(this.#calls.length);
     const { host } = this.#data;
     const earlier = this.#data.effects?.length ?? 0;
     const reply = host.call(argv, resp, known);
     const effects = this.#data.effects?.slice(earlier) ?? [];
-    const isRefused = reply instanceof ErrorReply && reply === host.refusal;
-    const call = { argv, resp, reply, effects, isRefused, ...this.place };
+    const isRejected = reply instanceof ErrorReply && reply === host.lastRejection;
+    const call = { argv, resp, reply, effects, isRejected, ...this.position };
     this.#calls.push(call);
-    this.#applied++;
+    this.#appliedCount++;
     return call;
   }
 
   /** Brings the data to its state after the first `count` recorded calls. */
-  #catchUp(count: number): void {
-    if (this.#applied > count) {
+  #syncDataTo(count: number): void {
+    if (this.#appliedCount > count) {
       this.#data.reset?.();
-      this.#applied = 0;
+      this.#appliedCount = 0;
     }
-    while (this.#applied < count) {
-      const { argv, resp } = this.#calls[this.#applied++] as RecordedCall;
+    while (this.#appliedCount < count) {
+      const { argv, resp } = this.#calls[this.#appliedCount++] as RecordedCall;
       this.#data.host.call(argv, resp);
     }
   }
 
-  commandNamed(name: ByteString): HostCommand | undefined {
-    return this.#data.host.commandNamed(name);
+  findCommand(name: ByteString): HostCommand | undefined {
+    return this.#data.host.findCommand(name);
   }
 
-  mayCall(argv: readonly ByteString[]): ReturnType<ScriptHost['mayCall']> {
-    return this.#data.host.mayCall(argv);
+  checkAcl(argv: readonly ByteString[]): ReturnType<ScriptHost['checkAcl']> {
+    return this.#data.host.checkAcl(argv);
   }
 
   setReplication(flags: number): void {
@@ -149,8 +149,8 @@ export class CallRecord implements ScriptHost {
   }
 
   log(level: number, message: ByteString): void {
-    if (++this.#logged <= this.#allLogged) return;
-    this.#allLogged = this.#logged;
+    if (++this.#logCount <= this.#maxLogCount) return;
+    this.#maxLogCount = this.#logCount;
     this.#data.host.log(level, message);
   }
 

@@ -4,28 +4,28 @@ import { formatG } from '../../../base/number/number.ts';
 import { type Double, isArrayReply, type MapReply, type Reply } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
 
-const NULL = { 2: 'NULL', 3: '(null)' } as const;
+const NULL_TEXT_BY_RESP = { 2: 'NULL', 3: '(null)' } as const;
 
 /** Formats a reply in the RESP version that the script has selected. */
-export function replyText(reply: Reply, resp: 2 | 3): string {
+export function formatDebugReply(reply: Reply, resp: 2 | 3): string {
   if (typeof reply === 'string') return quoteArgument(reply);
   if (typeof reply === 'number' || typeof reply === 'bigint') return `${reply}`;
-  if (reply === null) return NULL[resp];
+  if (reply === null) return NULL_TEXT_BY_RESP[resp];
   if (typeof reply === 'boolean') return resp === 3 ? `#${reply}` : reply ? '1' : '0';
-  if (isArrayReply(reply)) return `[${joined(reply, resp)}]`;
+  if (isArrayReply(reply)) return `[${formatItems(reply, resp)}]`;
   switch (reply.kind) {
     case 'null-array':
-      return NULL[resp];
+      return NULL_TEXT_BY_RESP[resp];
     case 'status':
       return quoteArgument(bytes(`+${reply.text}`));
     case 'error':
       return quoteArgument(bytes(`-${reply.text}`));
     case 'double':
-      return resp === 2 ? quoteArgument(doubleText(reply)) : `(double) ${doubleText(reply)}`;
+      return resp === 2 ? quoteArgument(formatDoubleReply(reply)) : `(double) ${formatDoubleReply(reply)}`;
     case 'map':
-      return resp === 2 ? replyText(reply.flat, 2) : mapText(reply);
+      return resp === 2 ? formatDebugReply(reply.flat, 2) : formatMap(reply);
     case 'set':
-      return resp === 2 ? replyText(reply.items, 2) : `~(${joined(reply.items, 3)})`;
+      return resp === 2 ? formatDebugReply(reply.items, 2) : `~(${formatItems(reply.items, 3)})`;
     // redis-server's debugger prints nothing for the RESP3 types that it doesn't know.
     case 'verbatim':
       return resp === 2 ? quoteArgument(reply.text) : '';
@@ -38,17 +38,17 @@ export function replyText(reply: Reply, resp: 2 | 3): string {
   }
 }
 
-function joined(items: readonly Reply[], resp: 2 | 3): string {
-  return items.map((item) => replyText(item, resp)).join(',');
+function formatItems(items: readonly Reply[], resp: 2 | 3): string {
+  return items.map((item) => formatDebugReply(item, resp)).join(',');
 }
 
-function mapText({ flat }: MapReply): string {
+function formatMap({ flat }: MapReply): string {
   const pairs: string[] = [];
   for (let i = 0; i + 1 < flat.length; i += 2)
-    pairs.push(`${replyText(flat[i] as Reply, 3)} => ${replyText(flat[i + 1] as Reply, 3)}`);
+    pairs.push(`${formatDebugReply(flat[i] as Reply, 3)} => ${formatDebugReply(flat[i + 1] as Reply, 3)}`);
   return `{${pairs.join(',')}}`;
 }
 
-function doubleText({ text, value }: Double): ReturnType<typeof formatG> {
+function formatDoubleReply({ text, value }: Double): ReturnType<typeof formatG> {
   return text ?? formatG(value, 17);
 }

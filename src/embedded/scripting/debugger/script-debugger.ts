@@ -4,20 +4,20 @@
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
-import { RESERVED } from '../../../vm/code/token.ts';
+import { TOKEN_BY_KEYWORD } from '../../../vm/code/token.ts';
 import { LuaTable, type LuaValue } from '../../../vm/index.ts';
 import type { ActiveCall, Variable } from '../../../vm/trace/active-call.ts';
 import { Debuggee } from './debuggee.ts';
-import { attempt, callCommand, type Evaluation, stripPosition } from './evaluate.ts';
+import { callCommand, catchAsEvaluation, type Evaluation, stripPosition } from './evaluate.ts';
 import { Expression } from './expression.ts';
-import { checkExpression, findSyntaxError, mayExist } from './expression-check.ts';
-import { type Direction, type Move, Navigator, type StopReason } from './navigator.ts';
+import { checkExpression, findSyntaxError, mayBeInScope } from './expression-check.ts';
+import { type Direction, Navigator, type StepKind, type StopReason } from './navigator.ts';
 import type { Program } from './program.ts';
 import type { DebugData, RecordedCall, Write } from './replay.ts';
-import { replyText } from './reply-text.ts';
-import { callsOf } from './stack.ts';
-import { LUA_STYLE, valueText } from './value-text.ts';
-import type { Writes } from './watch.ts';
+import { formatDebugReply } from './reply-text.ts';
+import { callStackOf } from './stack.ts';
+import { formatValue, LUA_STYLE } from './value-text.ts';
+import type { WritePredicate } from './watch.ts';
 
 /** Time limit for code that the user enters at a pause. */
 const USER_CODE_LIMIT_MS = 5000;
@@ -33,11 +33,11 @@ export interface ShownVariable {
    * For a table entry, the suffix that accesses it in Lua, such as `.name` or `[1]`. Undefined if the key has no
    * literal form.
    */
-  readonly access?: string | undefined;
+  readonly accessSuffix?: string | undefined;
 }
 
 /** A stack frame and its current line. */
-export interface ShownFunction {
+export interface ShownFrame {
   /**
    * The function's name. It is undefined for the main chunk, and for a function that was called by the server or by a
    * library function.
@@ -62,32 +62,32 @@ const MAX_ENTRIES = 1000;
 
 export class ScriptDebugger {
   readonly #debuggee: Debuggee;
-  readonly #writes: Writes;
+  readonly #isWrite: WritePredicate;
   readonly navigator: Navigator;
 
   /** @param print receives the output of `redis.debug` */
-  constructor(program: Program, data: DebugData, writes: Writes, print: (text: string) => void) {
+  constructor(program: Program, data: DebugData, writes: WritePredicate, print: (text: string) => void) {
     const printAll = (values: readonly LuaValue[]): void =>
-      print(`redis.debug: ${values.map((value) => this.#text(value)).join(', ')}`);
+      print(`redis.debug: ${values.map((value) => this.#formatValue(value)).join(', ')}`);
     this.#debuggee = new Debuggee(
       program,
       data,
       {
-        called: () => {},
-        replied: () => {},
-        failed: () => {},
-        printed: (values) => printAll(values),
-        reachedBreakpoint: () => {},
+        onCall: () => {},
+        onReply: () => {},
+        onError: () => {},
+        onDebugPrint: (values) => printAll(values),
+        onBreakpoint: () => {},
       },
       USER_CODE_LIMIT_MS,
     );
-    this.#writes = writes;
+    this.#isWrite = writes;
     this.navigator = new Navigator(this.#debuggee, writes, () => data.host.monotonicMs());
   }
 
   /** The line about to execute, or undefined if the script has finished. */
   get line(): number | undefined {
-    return this.#debuggee.stop?.line;
+    return this.#debuggee.pausedAt?.line;
   }
 
   /** The script's reply, once it has finished. */
@@ -114,36 +114,39 @@ export class ScriptDebugger {
    * Steps or continues, forwards or backwards. Returns why the script paused early, or undefined if it reached its
    * destination.
    */
-  move(move: Move, direction: Direction): StopReason | undefined {
+  move(move: StepKind, direction: Direction): StopReason | undefined {
     return this.navigator.move(move, direction);
   }
 
   /** Moves forward, or to a later step, in time slices. Stop iterating to leave the script paused where it is. */
-  forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
+  forward(goal: StepKind | number): Generator<undefined, StopReason | undefined> {
     return this.navigator.forward(goal);
   }
 
   /** Goes backwards or forwards to a step, or to the end if the script finishes first. */
   goTo(step: number): void {
-    if (step > this.step) this.#debuggee.goOn((event) => event.step >= step);
-    else this.#debuggee.goTo(Math.max(1, step));
+    if (step > this.step) this.#debuggee.resumeUntil((event) => event.step >= step);
+    else this.#debuggee.rewindTo(Math.max(1, step));
   }
 
   /** The first line at or after `line` that contains code, or undefined if there is none. */
-  codeLineFrom(line: number): number | undefined {
+  nextCodeLine(line: number): number | undefined {
     return this.#debuggee.codeLines.find((each) => each >= line);
   }
 
   /** The call stack, innermost frame first. */
-  get functions(): readonly ShownFunction[] {
-    return callsOf(this.#debuggee.stop?.call).map((call) => ({ name: call.name?.name, line: call.line }));
+  get stackFrames(): readonly ShownFrame[] {
+    return callStackOf(this.#debuggee.pausedAt?.call).map((call) => ({
+      name: call.name?.name,
+      line: call.line,
+    }));
   }
 
   /** The variables visible in the stack frame at `level`: its locals, then its upvalues. */
   variablesOf(level = 0): readonly ShownVariable[] {
-    const call = callsOf(this.#debuggee.stop?.call)[level];
+    const call = callStackOf(this.#debuggee.pausedAt?.call)[level];
     if (call === undefined) return [];
-    return visibleVariables(call).map(({ name, value }) => this.#shownVariable(name, value));
+    return visibleVariables(call).map(({ name, value }) => this.#toShownVariable(name, value));
   }
 
   /** The first entries of a table, or undefined if the value isn't a table. */
@@ -152,23 +155,23 @@ export class ScriptDebugger {
     const entries: ShownVariable[] = [];
     for (let at = value.advance(0); at >= 0 && entries.length < MAX_ENTRIES; at = value.advance(at)) {
       const key = value.keyAt(at) as LuaValue;
-      const name = typeof key === 'string' ? key : this.#text(key);
-      entries.push({ ...this.#shownVariable(name, value.valueAt(at)), access: indexSyntaxFor(key) });
+      const name = typeof key === 'string' ? key : this.#formatValue(key);
+      entries.push({ ...this.#toShownVariable(name, value.valueAt(at)), accessSuffix: indexSyntaxFor(key) });
     }
     return entries;
   }
 
-  #shownVariable(name: string, value: LuaValue): ShownVariable {
-    return { name, value, text: this.#text(value) };
+  #toShownVariable(name: string, value: LuaValue): ShownVariable {
+    return { name, value, text: this.#formatValue(value) };
   }
 
-  #text(value: LuaValue): string {
-    return valueText(this.#debuggee.vm, value, LUA_STYLE);
+  #formatValue(value: LuaValue): string {
+    return formatValue(this.#debuggee.vm, value, LUA_STYLE);
   }
 
   /** The commands that the script has called, starting at index `first`. */
   commandsFrom(first: number): readonly ShownCommand[] {
-    return this.#debuggee.callsFrom(first).map(shownCommand);
+    return this.#debuggee.callsFrom(first).map(toShownCommand);
   }
 
   /**
@@ -180,7 +183,7 @@ export class ScriptDebugger {
   ): readonly (ShownCommand & { readonly isWrite: boolean; readonly effect: string })[] {
     const calls = this.#debuggee.callsFrom(0).slice(0, count);
     return calls.map((call) => {
-      const shown = shownCommand(call);
+      const shown = toShownCommand(call);
       const effect = call.effects.map(({ argv }) => formatArguments(argv)).join('; ');
       return { ...shown, isWrite: effect !== '', effect: effect === shown.words ? '' : effect };
     });
@@ -188,24 +191,28 @@ export class ScriptDebugger {
 
   /** The last command that wrote to `key`. */
   lastWriteTo(key: ByteString): ShownCommand | undefined {
-    const call = this.#debuggee.callsFrom(0).findLast(({ argv }) => this.#writes(argv, key));
-    return call && shownCommand(call);
+    const call = this.#debuggee.callsFrom(0).findLast(({ argv }) => this.#isWrite(argv, key));
+    return call && toShownCommand(call);
   }
 
   /** Evaluates an expression in the stack frame at `level`. The expression must have no side effects. */
-  look(text: string, level = 0): ShownResult {
+  inspect(text: string, level = 0): ShownResult {
     const mistake = findSyntaxError(text);
     if (mistake !== undefined) return { error: mistake };
     const expression = new Expression(text);
-    const call = callsOf(this.#debuggee.stop?.call)[level];
-    return this.#shown(this.#debuggee.look((vm) => attempt(vm, () => expression.evaluate(vm, call))));
+    const call = callStackOf(this.#debuggee.pausedAt?.call)[level];
+    return this.#toShownResult(
+      this.#debuggee.inspect((vm) => catchAsEvaluation(vm, () => expression.evaluate(vm, call))),
+    );
   }
 
   /** Executes code at the current line. It may assign to the variables of the stack frame at `level`. */
   execute(text: string, level = 0): ShownResult {
     const expression = new Expression(text);
-    return this.#shown(
-      this.#debuggee.act((vm, call) => attempt(vm, () => expression.execute(vm, callsOf(call)[level]))),
+    return this.#toShownResult(
+      this.#debuggee.runAction((vm, call) =>
+        catchAsEvaluation(vm, () => expression.execute(vm, callStackOf(call)[level])),
+      ),
     );
   }
 
@@ -213,33 +220,33 @@ export class ScriptDebugger {
    * Validates an expression that will be evaluated later, at `line` (by default the current line). Returns why it can't
    * be evaluated there, or undefined if it looks valid.
    */
-  mistakeIn(expression: string, line = this.line ?? 0): string | undefined {
+  validateExpression(expression: string, line = this.line ?? 0): string | undefined {
     const { functions, vm } = this.#debuggee;
     const isKnown = (name: string): boolean =>
-      vm.globals.get(name) !== undefined || mayExist(functions, line, name);
+      vm.globals.get(name) !== undefined || mayBeInScope(functions, line, name);
     return checkExpression(expression, isKnown);
   }
 
   /** Runs a read-only command against the data as of the current line. */
-  read(argv: readonly ByteString[]): Reply {
-    return this.#debuggee.readData(argv);
+  runReadOnlyCommand(argv: readonly ByteString[]): Reply {
+    return this.#debuggee.runReadOnlyCommand(argv);
   }
 
   /** Runs any command at the current line, and returns its formatted reply. */
   command(argv: readonly ByteString[]): string {
-    if (!this.#writes(argv)) return plainText(this.#debuggee.readData(argv), 2);
-    const { callCount, stop } = this.#debuggee;
-    if (stop === undefined) return `(error) ${ALREADY_FINISHED}`;
-    this.#debuggee.act((vm) => callCommand(vm, argv));
+    if (!this.#isWrite(argv)) return formatPlainReply(this.#debuggee.runReadOnlyCommand(argv), 2);
+    const { callCount, pausedAt } = this.#debuggee;
+    if (pausedAt === undefined) return `(error) ${ALREADY_FINISHED}`;
+    this.#debuggee.runAction((vm) => callCommand(vm, argv));
     const [call] = this.#debuggee.callsFrom(callCount);
-    return call === undefined ? '' : plainText(call.reply, 2);
+    return call === undefined ? '' : formatPlainReply(call.reply, 2);
   }
 
-  #shown(result: Evaluation | undefined): ShownResult {
+  #toShownResult(result: Evaluation | undefined): ShownResult {
     if (result === undefined) return { error: ALREADY_FINISHED };
     return 'error' in result
       ? { error: stripPosition(result.error) }
-      : { text: this.#text(result.value), value: result.value };
+      : { text: this.#formatValue(result.value), value: result.value };
   }
 }
 
@@ -259,24 +266,24 @@ function indexSyntaxFor(key: LuaValue): string | undefined {
   if (typeof key === 'boolean') return `[${key}]`;
   if (typeof key === 'number') return Number.isFinite(key) ? `[${key}]` : undefined;
   if (typeof key !== 'string') return undefined;
-  if (LUA_NAME.test(key) && !RESERVED.has(key)) return `.${key}`;
+  if (LUA_NAME.test(key) && !TOKEN_BY_KEYWORD.has(key)) return `.${key}`;
   const escaped = (char: string): string => `\\${`${char.charCodeAt(0)}`.padStart(3, '0')}`;
   return `["${key.replace(/[^ -~]|["\\]/g, escaped)}"]`;
 }
 
 const UNQUOTED_ARGUMENT = /^[!-~]+$/;
 
-function shownCommand({ step, line, argv, reply, resp }: RecordedCall): ShownCommand {
-  return { step, line, words: formatArguments(argv), reply: plainText(reply, resp) };
+function toShownCommand({ step, line, argv, reply, resp }: RecordedCall): ShownCommand {
+  return { step, line, words: formatArguments(argv), reply: formatPlainReply(reply, resp) };
 }
 
 function formatArguments(argv: readonly ByteString[]): string {
-  return argv.map((arg) => (UNQUOTED_ARGUMENT.test(arg) ? arg : replyText(bytes(arg), 2))).join(' ');
+  return argv.map((arg) => (UNQUOTED_ARGUMENT.test(arg) ? arg : formatDebugReply(bytes(arg), 2))).join(' ');
 }
 
 /** Formats a reply without the RESP prefixes that redis-server's debugger shows. */
-function plainText(reply: Reply, resp: 2 | 3): string {
+function formatPlainReply(reply: Reply, resp: 2 | 3): string {
   if (reply instanceof Status) return reply.text;
   if (reply instanceof ErrorReply) return `(error) ${reply.text}`;
-  return reply === null ? '(nil)' : replyText(reply, resp);
+  return reply === null ? '(nil)' : formatDebugReply(reply, resp);
 }

@@ -9,7 +9,7 @@ export interface VariableValue {
 }
 
 /** The current stack frame and its callers within the same coroutine, innermost first. */
-export function callsOf(running: ActiveCall | undefined): readonly ActiveCall[] {
+export function callStackOf(running: ActiveCall | undefined): readonly ActiveCall[] {
   const calls: ActiveCall[] = [];
   for (let call = running; call !== undefined && call.coroutine === running?.coroutine; call = call.caller)
     calls.push(call);
@@ -17,7 +17,7 @@ export function callsOf(running: ActiveCall | undefined): readonly ActiveCall[] 
 }
 
 /** The name that a function was called by, in the cases where `lua_getinfo` would know it. */
-export function nameOf(call: ActiveCall): string | undefined {
+export function calledNameOf(call: ActiveCall): string | undefined {
   return call.isTailCall ? undefined : call.name?.name;
 }
 

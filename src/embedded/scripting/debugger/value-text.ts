@@ -13,7 +13,7 @@ const TOO_DEEP = '<max recursion level reached! Nested table?>';
  */
 const MAX_VALUES = 1_000_000;
 
-interface Style {
+interface ValueStyle {
   /** Significant digits of numbers. */
   readonly digits: number;
   /** The text for `cjson.null`. */
@@ -21,35 +21,35 @@ interface Style {
 }
 
 /** For SCRIPT DEBUG, whose output equals that of redis-server. */
-const REDIS_STYLE: Style = { digits: 6, jsonNull: '"light-userdata@(nil)"' };
+const REDIS_STYLE: ValueStyle = { digits: 6, jsonNull: '"light-userdata@(nil)"' };
 /** For our own debugger: numbers as in Lua's `tostring`, and JSON's null as you would write it in a script. */
-export const LUA_STYLE: Style = { digits: 14, jsonNull: 'cjson.null' };
+export const LUA_STYLE: ValueStyle = { digits: 14, jsonNull: 'cjson.null' };
 
-export function valueText(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): string {
+export function formatValue(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): string {
   return new ValuePrinter(vm, style).print(value, 0);
 }
 
 class ValuePrinter {
   readonly #vm: LuaVm;
-  readonly #style: Style;
-  #left = MAX_VALUES;
+  readonly #style: ValueStyle;
+  #remainingValues = MAX_VALUES;
 
-  constructor(vm: LuaVm, style: Style) {
+  constructor(vm: LuaVm, style: ValueStyle) {
     this.#vm = vm;
     this.#style = style;
   }
 
   print(value: LuaValue, depth: number): string {
-    if (depth === MAX_DEPTH || this.#left-- <= 0) return TOO_DEEP;
+    if (depth === MAX_DEPTH || this.#remainingValues-- <= 0) return TOO_DEEP;
     if (typeof value === 'string') return quoteArgument(bytes(value));
     if (typeof value === 'number') return formatG(value, this.#style.digits);
     if (value === JSON_NULL) return this.#style.jsonNull;
     if (value === undefined || typeof value === 'boolean') return value === undefined ? 'nil' : `${value}`;
-    return value instanceof LuaTable ? this.#table(value, depth) : `"${this.#object(value)}"`;
+    return value instanceof LuaTable ? this.#printTable(value, depth) : `"${this.#printReference(value)}"`;
   }
 
   /** Prints a table. For an array, it prints only the values. For any other table, it prints the keys too. */
-  #table(table: LuaTable, depth: number): string {
+  #printTable(table: LuaTable, depth: number): string {
     const keys: LuaValue[] = [];
     const values: string[] = [];
     let isList = true;
@@ -63,9 +63,9 @@ class ValuePrinter {
   }
 
   /** Prints a function, coroutine or userdata as its type and address. */
-  #object(value: LuaValue): string {
+  #printReference(value: LuaValue): string {
     if (value instanceof Userdata) return `light-userdata@${value.address}`;
-    const shown = this.#vm.host.rawText(value);
+    const shown = this.#vm.host.rawToString(value);
     return `${typeName(value)}@${shown.slice(shown.indexOf(': ') + 2)}`;
   }
 }

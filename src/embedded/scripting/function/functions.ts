@@ -16,7 +16,7 @@ const NONE_REGISTERED = new ErrorReply('ERR No functions registered');
 /** What FUNCTION RESTORE does with existing libraries. */
 export type RestorePolicy = 'append' | 'replace' | 'flush';
 
-export class Functions {
+export class FunctionRegistry {
   readonly #compat: ScriptHost['compat'];
   readonly #createVm: () => LibraryVm;
   #cachedVm: LibraryVm | undefined;
@@ -86,10 +86,10 @@ export class Functions {
     const restored = new LibraryStore();
     for (const source of sources) restored.add([this.#load(source, restored, terms)]);
     if (policy === 'flush') this.#store = restored;
-    else this.#join(restored, policy);
+    else this.#mergeRestored(restored, policy);
   }
 
-  #join(restored: LibraryStore, policy: 'append' | 'replace'): void {
+  #mergeRestored(restored: LibraryStore, policy: 'append' | 'replace'): void {
     for (const name of restored.libraries.keys())
       if (policy === 'append' && this.#store.libraries.has(name))
         throw new ErrorReply(`ERR Library ${name} already exists`);

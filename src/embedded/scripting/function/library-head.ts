@@ -12,14 +12,16 @@ export interface LibraryShebang {
   readonly body: ByteString;
 }
 
-export const BAD_NAME =
+export const BAD_NAME_MESSAGE =
   'Library names can only contain letters, numbers, or underscores(_) and must be at least one character long';
 
-const MISSING = new ErrorReply('ERR Missing library metadata');
-const INVALID = new ErrorReply('ERR Invalid library metadata');
-const NAMED_TWICE = new ErrorReply('ERR Invalid metadata value, name argument was given multiple times');
-const NOT_NAMED = new ErrorReply('ERR Library name was not given');
-const INVALID_NAME = new ErrorReply(`ERR ${BAD_NAME}`);
+const MISSING_METADATA = new ErrorReply('ERR Missing library metadata');
+const INVALID_METADATA = new ErrorReply('ERR Invalid library metadata');
+const DUPLICATE_NAME_OPTION = new ErrorReply(
+  'ERR Invalid metadata value, name argument was given multiple times',
+);
+const MISSING_NAME = new ErrorReply('ERR Library name was not given');
+const INVALID_NAME = new ErrorReply(`ERR ${BAD_NAME_MESSAGE}`);
 
 /** Whether a string is a valid library or function name. */
 export function isValidName(text: string): boolean {
@@ -34,10 +36,10 @@ export function parseLibraryShebang(
   source: ByteString,
   { joinsQuotedWords = false }: Partial<Pick<ScriptCompat, 'joinsQuotedWords'>> = {},
 ): LibraryShebang {
-  if (!hasShebang(source)) throw MISSING;
+  if (!hasShebang(source)) throw MISSING_METADATA;
   const head = splitFirstLine(source);
-  const words = head && splitArguments(head.line, { goesOn: joinsQuotedWords });
-  if (head === undefined || words === undefined) throw INVALID;
+  const words = head && splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords });
+  if (head === undefined || words === undefined) throw INVALID_METADATA;
   const [shebang = EMPTY, ...options] = words;
   const name = readName(options);
   if (!isValidName(name)) throw INVALID_NAME;
@@ -50,10 +52,10 @@ function readName(options: readonly ByteString[]): string {
   let name: string | undefined;
   for (const option of options) {
     if (!/^name=/i.test(option)) throw errorReply(`Invalid metadata value given: ${untilNul(option)}`);
-    if (name !== undefined) throw NAMED_TWICE;
+    if (name !== undefined) throw DUPLICATE_NAME_OPTION;
     name = option.slice('name='.length);
   }
-  if (name === undefined) throw NOT_NAMED;
+  if (name === undefined) throw MISSING_NAME;
   return name;
 }
 

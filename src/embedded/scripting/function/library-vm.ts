@@ -7,22 +7,22 @@ import { oneLine, untilNul } from '../../../base/error-reply.ts';
 import { heapRoomBytes } from '../../../base/memory/heap.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
-import { LuaError, type LuaTable, type LuaValue, type LuaVm, withTables } from '../../../vm/index.ts';
+import { LuaError, type LuaTable, type LuaValue, type LuaVm, withValkeyTables } from '../../../vm/index.ts';
 import type { Random } from '../../../vm/stdlib/random.ts';
 import type { ScriptHost } from '../host.ts';
 import { logMembers, type RunState, redisLibrary } from '../redis-library.ts';
 import { LuaRunner } from '../run/lua-runner.ts';
 import { ReplyLog } from '../run/reply-log.ts';
 import type { SlicedRun } from '../run/sliced-run.ts';
-import { loadGlobals, makeSandbox, type VmOptions } from '../sandbox.ts';
-import { failure, messageOf } from '../script-error.ts';
-import { argTable, keyTable } from '../to-lua.ts';
+import { createLoadGlobals, makeSandbox, type VmOptions } from '../sandbox.ts';
+import { errorValueToMessage, redisApiError } from '../script-error.ts';
+import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import type { LibraryFunction } from './library.ts';
-import { makeRegisterFunction, type Registration } from './register.ts';
+import { makeRegisterFunction, type RegisteredFunctions } from './register.ts';
 import { builtinsOf, keepsState } from './state.ts';
 
 /** Chunk name of libraries, which appears in error messages. */
-const CHUNK = '@user_function';
+const LIBRARY_CHUNK = '@user_function';
 /** How long a library may take to register its functions. */
 const LOAD_LIMIT_MS = 500;
 /** How much work, in units of VM fuel, a loading library does between clock checks. */
@@ -30,7 +30,7 @@ const LOAD_FUEL_PER_CHECK = 100_000;
 /** If the clock doesn't advance, as with a manual clock, loading a library times out after this many clock checks. */
 const MAX_CHECKS_WITH_FROZEN_CLOCK = 100;
 /** The only limit for a stored library. It is far more work than any machine does within LOAD_LIMIT_MS. */
-const MAX_STORED_CHECKS = 200_000;
+const MAX_CHECKS_FOR_STORED_LIBRARY = 200_000;
 
 export interface LibraryLoadOptions {
   /**
@@ -42,7 +42,7 @@ export interface LibraryLoadOptions {
 
 interface FunctionCall {
   readonly fn: LibraryFunction;
-  readonly words: ScriptArguments;
+  readonly args: ScriptArguments;
 }
 
 interface VmInstance {
@@ -57,10 +57,10 @@ export class LibraryVm {
   readonly #host: ScriptHost;
   readonly #random: Random;
   readonly #options: VmOptions;
-  readonly #run: RunState = { resp: 2 };
+  readonly #runState: RunState = { resp: 2 };
   #instance: VmInstance | undefined;
   /** The functions registered so far by the library being loaded. Undefined when no library is loading. */
-  #registration: Registration | undefined;
+  #registration: RegisteredFunctions | undefined;
 
   constructor(host: ScriptHost, random: Random, options: VmOptions = {}) {
     this.#host = host;
@@ -73,7 +73,7 @@ export class LibraryVm {
    * @throws ErrorReply if the body doesn't compile, fails or times out
    */
   load(body: ByteString, { isStored = false }: LibraryLoadOptions = {}): readonly LibraryFunction[] {
-    return this.#withTables(() => this.#load(body, isStored));
+    return this.#withProductTables(() => this.#load(body, isStored));
   }
 
   #load(body: ByteString, isStored: boolean): readonly LibraryFunction[] {
@@ -81,14 +81,14 @@ export class LibraryVm {
     const textOf = this.#host.compat.endsLibraryAtNul
       ? (text: ByteString) => bytes(untilNul(text))
       : identity;
-    const main = withErrorReply('Error compiling function', messageText, () =>
-      vm.compile(textOf(body), CHUNK),
+    const main = withErrorReply('Error compiling function', errorMessageOf, () =>
+      vm.compile(textOf(body), LIBRARY_CHUNK),
     );
-    const registration: Registration = new Map();
+    const registration: RegisteredFunctions = new Map();
     this.#registration = registration;
     try {
-      withErrorReply('Error registering functions', valueText(vm), () =>
-        vm.withGlobals(globals, () => this.#withinLimit(vm, isStored, () => vm.call(main))),
+      withErrorReply('Error registering functions', errorValueFormatter(vm), () =>
+        vm.withGlobals(globals, () => this.#withLoadTimeout(vm, isStored, () => vm.call(main))),
       );
     } finally {
       this.#registration = undefined;
@@ -104,24 +104,24 @@ export class LibraryVm {
    * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `terms`
    * allow pausing.
    */
-  call(fn: LibraryFunction, words: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
+  call(fn: LibraryFunction, args: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
     const { runner } = this.#getInstance();
-    const call = { fn, words };
+    const call = { fn, args };
     return fn.keepsState ? runner.runStateful(fn.body, call, terms) : runner.run(fn.body, call, terms);
   }
 
   /**
    * Enforces the load timeout. An ordinary Lua error is enough, because `pcall` isn't available while a library loads.
    */
-  #withinLimit(vm: LuaVm, isStored: boolean, action: () => void): void {
+  #withLoadTimeout(vm: LuaVm, isStored: boolean, action: () => void): void {
     const { fuel } = vm;
     const startMs = this.#host.monotonicMs();
-    let rations = isStored ? MAX_STORED_CHECKS : MAX_CHECKS_WITH_FROZEN_CLOCK;
+    let rations = isStored ? MAX_CHECKS_FOR_STORED_LIBRARY : MAX_CHECKS_WITH_FROZEN_CLOCK;
     vm.fuel = LOAD_FUEL_PER_CHECK;
     vm.onFuel = () => {
       const elapsedMs = isStored ? 0 : this.#host.monotonicMs() - startMs;
       const isOver = elapsedMs === 0 ? --rations === 0 : elapsedMs > LOAD_LIMIT_MS;
-      if (isOver) throw failure('ERR FUNCTION LOAD timeout');
+      if (isOver) throw redisApiError('ERR FUNCTION LOAD timeout');
       if (heapRoomBytes() <= 0) throw new LuaError('not enough memory');
       return LOAD_FUEL_PER_CHECK;
     };
@@ -134,12 +134,12 @@ export class LibraryVm {
   }
 
   #getInstance(): VmInstance {
-    this.#instance ??= this.#withTables(() => this.#createInstance());
+    this.#instance ??= this.#withProductTables(() => this.#createInstance());
     return this.#instance;
   }
 
-  #withTables<Result>(action: () => Result): Result {
-    return withTables(this.#host.compat.product === 'valkey', action);
+  #withProductTables<Result>(action: () => Result): Result {
+    return withValkeyTables(this.#host.compat.product === 'valkey', action);
   }
 
   #createInstance(): VmInstance {
@@ -147,7 +147,7 @@ export class LibraryVm {
     const sandbox = makeSandbox({
       compat: this.#host.compat,
       clockMs: () => log.clockMs(),
-      redis: redisLibrary(log, this.#run),
+      redis: redisLibrary(log, this.#runState),
       random: this.#random,
       showsErrorHandler: false,
     });
@@ -155,17 +155,17 @@ export class LibraryVm {
     const { vm } = sandbox;
     this.#options.onVm?.(vm);
     const members = { register_function, ...logMembers(this.#host) };
-    const whileLoading = loadGlobals(vm, members, this.#host.compat);
-    const prepare = ({ words }: FunctionCall): readonly LuaValue[] => {
-      this.#run.resp = 2;
-      return [keyTable(words), argTable(words)];
+    const whileLoading = createLoadGlobals(vm, members, this.#host.compat);
+    const prepare = ({ args }: FunctionCall): readonly LuaValue[] => {
+      this.#runState.resp = 2;
+      return [buildKeysTable(args), buildArgvTable(args)];
     };
     return {
       vm,
       runner: new LuaRunner(
         sandbox,
         log,
-        { prepare, calleeOf: ({ fn }: FunctionCall) => fn, state: this.#run },
+        { prepare, calleeOf: ({ fn }: FunctionCall) => fn, state: this.#runState },
         this.#options,
       ),
       builtins: builtinsOf(vm.globals, whileLoading),
@@ -175,11 +175,11 @@ export class LibraryVm {
 }
 
 const identity = (text: ByteString): ByteString => text;
-const messageText = (error: LuaError): string => error.message;
-const valueText =
+const errorMessageOf = (error: LuaError): string => error.message;
+const errorValueFormatter =
   (vm: LuaVm) =>
   (error: LuaError): string =>
-    messageOf(vm, error.value);
+    errorValueToMessage(vm, error.value);
 
 /** Turns a Lua error into the error reply of FUNCTION LOAD. */
 function withErrorReply<Result>(

@@ -3,17 +3,17 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { untilNul } from '../../../base/error-reply.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NONE } from '../../../vm/index.ts';
-import { flagNamed, SCRIPT_FLAGS, type ScriptFlag } from '../flag.ts';
-import { failure } from '../script-error.ts';
+import { findScriptFlag, SCRIPT_FLAGS, type ScriptFlag } from '../flag.ts';
+import { redisApiError } from '../script-error.ts';
 import type { LibraryFunction } from './library.ts';
-import { BAD_NAME, isValidName } from './library-head.ts';
+import { BAD_NAME_MESSAGE, isValidName } from './library-head.ts';
 
 /** The functions that the library being loaded has registered so far, by name. */
-export type Registration = Map<ByteString, Registered>;
-type Registered = Omit<LibraryFunction, 'keepsState'>;
+export type RegisteredFunctions = Map<ByteString, RegisteredFunction>;
+type RegisteredFunction = Omit<LibraryFunction, 'keepsState'>;
 
 const NOT_LOADING = 'redis.register_function can only be called on FUNCTION LOAD command';
-const WRONG_COUNT = 'wrong number of arguments to redis.register_function';
+const WRONG_ARGUMENT_COUNT = 'wrong number of arguments to redis.register_function';
 const UNKNOWN_FLAG = 'unknown flag given';
 const NOT_A_TABLE =
   'calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).';
@@ -23,29 +23,29 @@ const NOT_A_TABLE =
  * @param loading returns the map to add functions to, or undefined when no library is loading
  */
 export function makeRegisterFunction(
-  loading: () => Registration | undefined,
+  loading: () => RegisteredFunctions | undefined,
   acceptsKeyLocking?: () => boolean,
 ): (...args: LuaValue[]) => typeof NONE {
   return (...args) => {
     const registration = loading();
     if (registration === undefined) throw registrationError(NOT_LOADING);
-    if (args.length < 1 || args.length > 2) throw registrationError(WRONG_COUNT);
+    if (args.length < 1 || args.length > 2) throw registrationError(WRONG_ARGUMENT_COUNT);
     const fn = args.length === 1 ? readNamed(args[0]) : readPositional(args[0], args[1]);
     if (fn.flags.has('allow-key-locking') && acceptsKeyLocking?.() !== true)
       throw registrationError(UNKNOWN_FLAG);
-    if (!isValidName(fn.name)) throw registrationError(BAD_NAME);
+    if (!isValidName(fn.name)) throw registrationError(BAD_NAME_MESSAGE);
     if (registration.has(fn.name)) throw registrationError('Function already exists in the library');
     registration.set(fn.name, fn);
     return NONE;
   };
 }
 
-function registrationError(text: string): ReturnType<typeof failure> {
-  return failure(`ERR ${text}`);
+function registrationError(text: string): ReturnType<typeof redisApiError> {
+  return redisApiError(`ERR ${text}`);
 }
 
-function readPositional(first: LuaValue, second: LuaValue): Registered {
-  const name = textOf(first);
+function readPositional(first: LuaValue, second: LuaValue): RegisteredFunction {
+  const name = toLuaString(first);
   if (name === undefined)
     throw registrationError('first argument to redis.register_function must be a string');
   if (typeof second !== 'function')
@@ -62,36 +62,36 @@ interface NamedArguments {
 }
 
 /** A parser for each named argument. Each throws a LuaError if the value has the wrong type. */
-const READERS: Readonly<Record<string, (into: NamedArguments, value: LuaValue) => void>> = {
+const NAMED_ARGUMENT_PARSERS: Readonly<Record<string, (into: NamedArguments, value: LuaValue) => void>> = {
   function_name: (into, value) => {
-    into.name = argument('function_name', textOf(value), 'string');
+    into.name = requireArgument('function_name', toLuaString(value), 'string');
   },
   description: (into, value) => {
-    into.description = argument('description', textOf(value), 'string');
+    into.description = requireArgument('description', toLuaString(value), 'string');
   },
   callback: (into, value) => {
-    into.body = argument('callback', typeof value === 'function' ? value : undefined, 'function');
+    into.body = requireArgument('callback', typeof value === 'function' ? value : undefined, 'function');
   },
   flags: (into, value) => {
     into.flags = readFlags(value);
   },
 };
 
-function argument<T>(name: string, value: T | undefined, kind: string): T {
+function requireArgument<T>(name: string, value: T | undefined, kind: string): T {
   if (value === undefined)
     throw registrationError(`${name} argument given to redis.register_function must be a ${kind}`);
   return value;
 }
 
-function readNamed(table: LuaValue): Registered {
+function readNamed(table: LuaValue): RegisteredFunction {
   if (!(table instanceof LuaTable)) throw registrationError(NOT_A_TABLE);
   const named: NamedArguments = {};
   for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
-    const key = textOf(table.keyAt(at) as LuaValue);
+    const key = toLuaString(table.keyAt(at) as LuaValue);
     if (key === undefined)
       throw registrationError('named argument key given to redis.register_function is not a string');
     const word = untilNul(key).toLowerCase();
-    const read = Object.hasOwn(READERS, word) ? READERS[word] : undefined;
+    const read = Object.hasOwn(NAMED_ARGUMENT_PARSERS, word) ? NAMED_ARGUMENT_PARSERS[word] : undefined;
     if (read === undefined) throw registrationError('unknown argument given to redis.register_function');
     read(named, table.valueAt(at));
   }
@@ -111,14 +111,14 @@ function readFlags(table: LuaValue): ReadonlySet<ScriptFlag> {
   for (let i = 1; ; i++) {
     const value = table.getNumber(i);
     if (value === undefined) return new Set(SCRIPT_FLAGS.filter((flag) => flags.has(flag)));
-    const flag = flagNamed(untilNul(textOf(value) ?? '').toLowerCase(), true);
+    const flag = findScriptFlag(untilNul(toLuaString(value) ?? '').toLowerCase(), true);
     if (flag === undefined) throw registrationError(UNKNOWN_FLAG);
     flags.add(flag);
   }
 }
 
 /** Converts a string or number to a string, like `lua_tolstring`. Returns undefined for other types. */
-function textOf(value: LuaValue): ByteString | undefined {
+function toLuaString(value: LuaValue): ByteString | undefined {
   if (typeof value === 'string') return bytes(value);
   return typeof value === 'number' ? formatG(value, 14) : undefined;
 }

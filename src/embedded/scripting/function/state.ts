@@ -37,8 +37,8 @@ export function keepsState(vm: LuaVm, body: LuaFunction, builtins: ReadonlySet<L
     seen.add(value);
     if (typeof value === 'object') return true;
     if (typeof value !== 'function') continue;
-    if (value.isBuiltin || vm.assignsCaptures(value)) return true;
-    waiting.push(...vm.capturesOf(value));
+    if (value.isBuiltin || vm.assignsUpvalues(value)) return true;
+    waiting.push(...vm.upvaluesOf(value));
   }
   return false;
 }

@@ -6,7 +6,7 @@ import { dirname, join, normalize } from 'node:path';
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { ExpandedScript, Origin } from './expanded-script.ts';
 
-const INCLUDE = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
+const INCLUDE_PATTERN = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
 
 /**
  * Reads a script and, recursively, the files that it includes.
@@ -44,51 +44,53 @@ export function readExpandedSync(file: string, read: (file: string) => ByteStrin
 }
 
 /** Yields each path to read, and is resumed with that file's text. */
-type Reading<Result> = Generator<string, Result, ByteString>;
+type FileReadGenerator<Result> = Generator<string, Result, ByteString>;
 
-function* expand(file: string): Reading<ExpandedScript> {
+function* expand(file: string): FileReadGenerator<ExpandedScript> {
   const lines: string[] = [];
   const origins: Origin[] = [];
-  const included = new Set<string>();
-  const missing: string[] = [];
-  const known = new Set([withSlashes(normalize(file))]);
-  function* add(path: string, text: string): Reading<void> {
+  const includedFiles = new Set<string>();
+  const includeErrors: string[] = [];
+  const known = new Set([toForwardSlashes(normalize(file))]);
+  function* add(path: string, text: string): FileReadGenerator<void> {
     for (const [i, line] of text.split('\n').entries()) {
       lines.push(line);
       origins.push({ file: path, line: i + 1 });
-      const part = includedBy(path, line);
+      const part = parseIncludeLine(path, line);
       if (part === undefined || known.has(part)) continue;
       known.add(part);
       try {
         const added = yield part;
-        included.add(part);
+        includedFiles.add(part);
         yield* add(part, added.replace(/\r?\n$/, ''));
       } catch (error) {
-        missing.push(`${(error as Error).message} (included from ${path}:${i + 1})`);
+        includeErrors.push(`${(error as Error).message} (included from ${path}:${i + 1})`);
       }
     }
   }
   yield* add(file, yield file);
-  return { text: bytes(lines.join('\n')), origins, included, missing };
+  return { text: bytes(lines.join('\n')), origins, includedFiles, includeErrors };
 }
 
 /** Returns the path that a line of `file` includes, or undefined if the line isn't an `@include` directive. */
-export function includedBy(file: string, line: string): string | undefined {
-  const name = INCLUDE.exec(line)?.[2];
+export function parseIncludeLine(file: string, line: string): string | undefined {
+  const name = INCLUDE_PATTERN.exec(line)?.[2];
   return name === undefined ? undefined : resolveInclude(file, name);
 }
 
 /** The files that a source includes directly. */
 export function includedFiles(file: string, text: string): readonly string[] {
-  return text.includes('@include') ? text.split('\n').flatMap((line) => includedBy(file, line) ?? []) : [];
+  return text.includes('@include')
+    ? text.split('\n').flatMap((line) => parseIncludeLine(file, line) ?? [])
+    : [];
 }
 
 /** Resolves an included name relative to the including file. The `.lua` extension is optional. */
 function resolveInclude(file: string, name: string): string {
-  const path = withSlashes(normalize(join(dirname(file), name)));
+  const path = toForwardSlashes(normalize(join(dirname(file), name)));
   return path.endsWith('.lua') ? path : `${path}.lua`;
 }
 
-function withSlashes(path: string): string {
+function toForwardSlashes(path: string): string {
   return path.replaceAll('\\', '/');
 }

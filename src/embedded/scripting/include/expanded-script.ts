@@ -15,9 +15,9 @@ export interface ExpandedScript {
   /** One entry for each line of `text`. */
   readonly origins: readonly Origin[];
   /** The files that were included. */
-  readonly included: ReadonlySet<string>;
+  readonly includedFiles: ReadonlySet<string>;
   /** One error message for each file that couldn't be included. */
-  readonly missing: readonly string[];
+  readonly includeErrors: readonly string[];
 }
 
 /** Returns the origin of a line of the expanded script. Lines past the end map to the last line. */
@@ -32,8 +32,8 @@ export function lineOf({ origins }: ExpandedScript, { file, line }: Origin): num
 }
 
 /** Whether the script is exactly one file, so that their line numbers are the same. */
-function isSingleFile({ included, origins }: ExpandedScript): boolean {
-  return included.size === 0 && origins[0]?.line === 1;
+function isSingleFile({ includedFiles, origins }: ExpandedScript): boolean {
+  return includedFiles.size === 0 && origins[0]?.line === 1;
 }
 
 /** Formats a line number for users: `line 3`, or `file:line` if the script's line numbers differ from the file's. */
@@ -48,7 +48,7 @@ const LINE_REFERENCE = /\buser_(?:script|function):(\d+)/g;
  * Translates each `user_script:N` in a server error to a file and line. Returns an empty array if the script is a
  * single file, whose line numbers need no translation.
  */
-export function mentionedLines(message: string, script: ExpandedScript): readonly string[] {
+export function mapErrorLines(message: string, script: ExpandedScript): readonly string[] {
   if (isSingleFile(script)) return [];
   const lines = new Map([...message.matchAll(LINE_REFERENCE)].map(([name, line]) => [name, Number(line)]));
   return [...lines].map(([name, line]) => `${name} is ${formatLine(script, line)}`);

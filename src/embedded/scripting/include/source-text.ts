@@ -9,44 +9,44 @@ import { withoutVersions } from '../../../base/library-version.ts';
 export type LineMap = ReadonlyMap<number, number>;
 
 /** The trimmed lines of a source, with an index for finding them. */
-export interface Lines {
+export interface IndexedLines {
   readonly all: readonly string[];
   /** Maps each line's text to the indices where it occurs. */
-  readonly places: ReadonlyMap<string, readonly number[]>;
+  readonly indicesByText: ReadonlyMap<string, readonly number[]>;
 }
 
-export function linesOf(text: string): Lines {
+export function indexLines(text: string): IndexedLines {
   const all = withoutVersions(text)
     .replace(/^\uFEFF/, '')
     .replace(/^#!.*/, '')
     .split(LINE_BREAK)
     .map((line) => line.trim());
-  const places = new Map<string, number[]>();
+  const indicesByText = new Map<string, number[]>();
   all.forEach((line, i) => {
-    const known = places.get(line);
-    if (known === undefined) places.set(line, [i]);
+    const known = indicesByText.get(line);
+    if (known === undefined) indicesByText.set(line, [i]);
     else known.push(i);
   });
-  return { all, places };
+  return { all, indicesByText };
 }
 
 /** A run of consecutive lines in a file, without leading or trailing blank lines and comments. */
-interface Part {
+interface Fragment {
   readonly start: number;
   readonly lines: readonly string[];
 }
 
 /** Matches BullMQ's `--- @include "file"` and similar directives, which mark where another file is inserted. */
-const INCLUDE = /^--+\s*@?(?:include|require|import)\b/i;
+const INCLUDE_PATTERN = /^--+\s*@?(?:include|require|import)\b/i;
 /** A file with fewer lines of code than this could match a script by coincidence, unless it defines a function. */
 const MIN_MATCH_LINES = 3;
 
 const isCode = (line: string): boolean => line !== '' && !line.startsWith('--');
 
-function partsOf({ all }: Pick<Lines, 'all'>): readonly Part[] {
-  const parts: Part[] = [];
+function splitIntoFragments({ all }: Pick<IndexedLines, 'all'>): readonly Fragment[] {
+  const parts: Fragment[] = [];
   for (let start = 0, end = 0; start <= all.length; start = end + 1) {
-    for (end = start; end < all.length && !INCLUDE.test(all[end] as string); ) end++;
+    for (end = start; end < all.length && !INCLUDE_PATTERN.test(all[end] as string); ) end++;
     const lines = all.slice(start, end);
     const first = lines.findIndex(isCode);
     if (first >= 0)
@@ -56,44 +56,47 @@ function partsOf({ all }: Pick<Lines, 'all'>): readonly Part[] {
 }
 
 /** Locates a file in a script, either in one piece or in several with included files between them. */
-export function locateFile(file: Lines, script: Lines): LineMap | undefined {
+export function locateFile(file: IndexedLines, script: IndexedLines): LineMap | undefined {
   const map = findFile(file, script);
   if (map === undefined) return undefined;
   const own = file.all.filter(isCode);
   const isSure = own.length >= MIN_MATCH_LINES || own.some((line) => /\bfunction\b/.test(line));
-  return isSure || hasAllCode([map], script) ? map : undefined;
+  return isSure || coversAllCode([map], script) ? map : undefined;
 }
 
 /**
  * Locates several files that together make up the whole script. Short files are accepted here, because a match that
  * covers the whole script can't be a coincidence.
  */
-export function locateFiles(files: readonly Lines[], script: Lines): readonly LineMap[] | undefined {
+export function locateFiles(
+  files: readonly IndexedLines[],
+  script: IndexedLines,
+): readonly LineMap[] | undefined {
   const maps = files.flatMap((file) => findFile(file, script) ?? []);
-  return maps.length === files.length && hasAllCode(maps, script) ? maps : undefined;
+  return maps.length === files.length && coversAllCode(maps, script) ? maps : undefined;
 }
 
 /** Whether every line of code in the script is mapped to a file. */
-export function hasAllCode(maps: readonly LineMap[], script: Lines): boolean {
+export function coversAllCode(maps: readonly LineMap[], script: IndexedLines): boolean {
   return script.all.every((line, i) => !isCode(line) || maps.some((map) => map.has(i + 1)));
 }
 
-function findFile(file: Lines, script: Lines): LineMap | undefined {
-  const exact = findParts(file, script);
+function findFile(file: IndexedLines, script: IndexedLines): LineMap | undefined {
+  const exact = findFragments(file, script);
   if (exact !== undefined || script.all.slice(1, -1).includes('')) return exact;
   // BullMQ's script loader removes blank lines.
   const numbers = file.all.flatMap((line, i) => (line === '' ? [] : [i + 1]));
-  const map = findParts({ all: file.all.filter((line) => line !== '') }, script);
+  const map = findFragments({ all: file.all.filter((line) => line !== '') }, script);
   return map && new Map([...map].map(([line, own]) => [line, numbers[own - 1] as number]));
 }
 
-function findParts(file: Pick<Lines, 'all'>, script: Lines): LineMap | undefined {
-  const parts = partsOf(file);
+function findFragments(file: Pick<IndexedLines, 'all'>, script: IndexedLines): LineMap | undefined {
+  const parts = splitIntoFragments(file);
   if (parts.length === 0) return undefined;
   const map = new Map<number, number>();
   let from = 0;
   for (const { start, lines } of parts) {
-    const at = find(lines, script, from);
+    const at = indexOfLines(lines, script, from);
     if (at === undefined) return undefined;
     lines.forEach((_, i) => {
       map.set(at + i + 1, start + i + 1);
@@ -104,10 +107,14 @@ function findParts(file: Pick<Lines, 'all'>, script: Lines): LineMap | undefined
 }
 
 /** Returns the first index at or after `from` where these lines occur in sequence. */
-function find(lines: readonly string[], { all, places }: Lines, from: number): number | undefined {
+function indexOfLines(
+  lines: readonly string[],
+  { all, indicesByText }: IndexedLines,
+  from: number,
+): number | undefined {
   let [rarest, at]: [readonly number[] | undefined, number] = [undefined, 0];
   for (const [i, line] of lines.entries()) {
-    const known = places.get(line);
+    const known = indicesByText.get(line);
     if (known === undefined) return undefined;
     if (rarest === undefined || known.length < rarest.length) [rarest, at] = [known, i];
   }

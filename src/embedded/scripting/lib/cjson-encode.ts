@@ -2,7 +2,7 @@
  * Encodes JSON as lua-cjson does: `/` is escaped, numbers have 14 significant digits, and sparse arrays are rejected.
  */
 import { formatG } from '../../../base/number/number.ts';
-import { LARGEST_COUNT, writeCount, writeGFast } from '../../../base/number/write-number.ts';
+import { WRITABLE_VALUE_LIMIT, writeGFast, writeSmallInteger } from '../../../base/number/write-number.ts';
 import {
   type LuaHost,
   LuaTable,
@@ -12,7 +12,7 @@ import {
   typeName,
   Userdata,
 } from '../../../vm/index.ts';
-import { ARRAY_MARK, type CjsonOptions } from './cjson-option.ts';
+import { ARRAY_MARKER_FIELD, type CjsonOptions } from './cjson-option.ts';
 
 /**
  * The cost of encoding a table and each item in it, in fuel (the VM's unit of work). Items are charged in batches of
@@ -25,9 +25,9 @@ const ITEMS_PER_CHARGE = 64;
 const QUOTE = 34;
 const COMMA = 44;
 const COLON = 58;
-const ARRAY = { begin: 91, end: 93 };
+const ARRAY_BRACKETS = { begin: 91, end: 93 };
 const BACKSLASH = 92;
-const OBJECT = { begin: 123, end: 125 };
+const OBJECT_BRACES = { begin: 123, end: 125 };
 
 /** Size of the output buffer, which is flushed to a string when it is full. */
 const BUFFER_BYTES = 4_096;
@@ -48,10 +48,10 @@ const MAX_ESCAPE_BYTES = 6;
  * For each byte that needs escaping, the letter after the backslash (`u` for most control characters and DEL).
  * Otherwise 0.
  */
-const ESCAPES = new Uint8Array(256).fill(0x75, 0, 32);
+const ESCAPE_LETTER_BY_BYTE = new Uint8Array(256).fill(0x75, 0, 32);
 for (const [char, letter] of ['""', '\\\\', '//', '\x7fu', '\nn', '\rr', '\tt', '\bb', '\ff'])
-  ESCAPES[(char as string).charCodeAt(0)] = (letter as string).charCodeAt(0);
-const ESCAPED = /["\\/\x00-\x1f\x7f]/;
+  ESCAPE_LETTER_BY_BYTE[(char as string).charCodeAt(0)] = (letter as string).charCodeAt(0);
+const NEEDS_ESCAPE_PATTERN = /["\\/\x00-\x1f\x7f]/;
 
 /**
  * Writes JSON into a byte buffer. Concatenating small strings would be slower, because V8 builds a rope and has to
@@ -61,9 +61,9 @@ export class JsonEncoder {
   readonly #host: LuaHost;
   readonly #options: CjsonOptions;
   readonly #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
-  #end = 0;
+  #bufferLength = 0;
   /** The output that has already been flushed from the buffer. */
-  #text = '';
+  #flushedText = '';
 
   constructor(host: LuaHost, options: CjsonOptions) {
     this.#host = host;
@@ -72,110 +72,111 @@ export class JsonEncoder {
 
   /** @throws LuaError if the value can't be represented in JSON */
   encode(value: LuaValue): string {
-    this.#text = '';
-    this.#end = 0;
-    this.#value(value, 0);
-    if (this.#end <= SHORT_OUTPUT_BYTES && this.#text === '')
-      return firstBytes(this.#buffer).slice(0, this.#end);
-    const text = this.#text + this.#buffer.latin1Slice(0, this.#end);
-    this.#text = '';
+    this.#flushedText = '';
+    this.#bufferLength = 0;
+    this.#writeValue(value, 0);
+    if (this.#bufferLength <= SHORT_OUTPUT_BYTES && this.#flushedText === '')
+      return shortOutputToString(this.#buffer).slice(0, this.#bufferLength);
+    const text = this.#flushedText + this.#buffer.latin1Slice(0, this.#bufferLength);
+    this.#flushedText = '';
     return this.#host.joined(text);
   }
 
   #flush(): void {
-    this.#text += this.#buffer.latin1Slice(0, this.#end);
-    this.#end = 0;
+    this.#flushedText += this.#buffer.latin1Slice(0, this.#bufferLength);
+    this.#bufferLength = 0;
   }
 
   /** Returns the buffer, after flushing it if fewer than `size` bytes are free. */
   #reserve(size: number): Buffer {
-    if (this.#end + size > BUFFER_BYTES) this.#flush();
+    if (this.#bufferLength + size > BUFFER_BYTES) this.#flush();
     return this.#buffer;
   }
 
-  #byte(code: number): void {
-    if (this.#end === BUFFER_BYTES) this.#flush();
-    this.#buffer[this.#end++] = code;
+  #writeByte(code: number): void {
+    if (this.#bufferLength === BUFFER_BYTES) this.#flush();
+    this.#buffer[this.#bufferLength++] = code;
   }
 
   /** Writes a short string that needs no escaping. */
-  #plain(text: string): void {
+  #writeUnescaped(text: string): void {
     const buffer = this.#reserve(text.length);
-    let end = this.#end;
+    let end = this.#bufferLength;
     for (let i = 0; i < text.length; i++) buffer[end++] = text.charCodeAt(i);
-    this.#end = end;
+    this.#bufferLength = end;
   }
 
-  #value(value: LuaValue, depth: number): void {
-    if (typeof value === 'string') this.#string(value);
-    else if (typeof value === 'number') this.#number(value);
-    else if (typeof value === 'boolean') this.#plain(value ? 'true' : 'false');
-    else if (value === undefined || value instanceof Userdata) this.#plain('null');
-    else if (value instanceof LuaTable) this.#table(value, depth + 1);
+  #writeValue(value: LuaValue, depth: number): void {
+    if (typeof value === 'string') this.#writeString(value);
+    else if (typeof value === 'number') this.#writeNumber(value);
+    else if (typeof value === 'boolean') this.#writeUnescaped(value ? 'true' : 'false');
+    else if (value === undefined || value instanceof Userdata) this.#writeUnescaped('null');
+    else if (value instanceof LuaTable) this.#writeTable(value, depth + 1);
     else throwUnserialisable(value, 'type not supported');
   }
 
-  #table(table: LuaTable, depth: number): void {
+  #writeTable(table: LuaTable, depth: number): void {
     if (depth > this.#options.encodeMaxDepth) raise(`Cannot serialise, excessive nesting (${depth})`);
     this.#host.charge(TABLE_FUEL);
     const isMarked = table.metatable !== undefined && isMarkedArray(table.metatable, this.#options);
     const length = isMarked ? table.length() : arrayLength(table, this.#options);
-    if (isMarked && length === 0) this.#plain('[]');
-    else if (length <= 0) this.#fields(table, depth);
+    if (isMarked && length === 0) this.#writeUnescaped('[]');
+    else if (length <= 0) this.#writeFields(table, depth);
     // This loop is inline because every extra JS frame per level reduces how deeply arrays can be nested.
     for (let i = 1; i <= length; i++) {
-      this.#byte(i === 1 ? ARRAY.begin : COMMA);
-      this.#value(table.getNumber(i), depth);
+      this.#writeByte(i === 1 ? ARRAY_BRACKETS.begin : COMMA);
+      this.#writeValue(table.getNumber(i), depth);
       if (i % ITEMS_PER_CHARGE === 0) this.#host.charge(ITEMS_PER_CHARGE * ITEM_FUEL);
     }
-    if (length > 0) this.#byte(ARRAY.end);
+    if (length > 0) this.#writeByte(ARRAY_BRACKETS.end);
   }
 
-  #fields(table: LuaTable, depth: number): void {
+  #writeFields(table: LuaTable, depth: number): void {
     let turns = 0;
-    this.#byte(OBJECT.begin);
+    this.#writeByte(OBJECT_BRACES.begin);
     for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
       const key = table.keyAt(at) as LuaValue;
-      if (turns > 0) this.#byte(COMMA);
-      if (typeof key === 'string') this.#string(key);
+      if (turns > 0) this.#writeByte(COMMA);
+      if (typeof key === 'string') this.#writeString(key);
       else if (typeof key === 'number') {
-        this.#byte(QUOTE);
-        this.#number(key);
-        this.#byte(QUOTE);
+        this.#writeByte(QUOTE);
+        this.#writeNumber(key);
+        this.#writeByte(QUOTE);
       } else throwUnserialisable(key, 'table key must be a number or string');
-      this.#byte(COLON);
-      this.#value(table.valueAt(at), depth);
+      this.#writeByte(COLON);
+      this.#writeValue(table.valueAt(at), depth);
       if (++turns % ITEMS_PER_CHARGE === 0) this.#host.charge(ITEMS_PER_CHARGE * ITEM_FUEL);
     }
-    this.#byte(OBJECT.end);
+    this.#writeByte(OBJECT_BRACES.end);
   }
 
-  #number(value: number): void {
+  #writeNumber(value: number): void {
     // Zero is excluded because it may be -0.
-    const isCount = value > 0 && value < LARGEST_COUNT && value === Math.floor(value);
+    const isCount = value > 0 && value < WRITABLE_VALUE_LIMIT && value === Math.floor(value);
     const { precision } = this.#options;
     const buffer = this.#reserve(MAX_NUMBER_BYTES);
     const end =
       isCount && precision >= MAX_DIGITS
-        ? writeCount(buffer, this.#end, value)
-        : writeGFast(buffer, this.#end, value, precision);
-    if (end !== undefined) this.#end = end;
-    else this.#plain(Number.isFinite(value) ? formatG(value, precision) : this.#notFinite(value));
+        ? writeSmallInteger(buffer, this.#bufferLength, value)
+        : writeGFast(buffer, this.#bufferLength, value, precision);
+    if (end !== undefined) this.#bufferLength = end;
+    else
+      this.#writeUnescaped(Number.isFinite(value) ? formatG(value, precision) : this.#formatNonFinite(value));
   }
 
-  #notFinite(value: number): string {
+  #formatNonFinite(value: number): string {
     if (this.#options.encodeInvalid === 'off') throwUnserialisable(value, 'must not be NaN or Inf');
     if (this.#options.encodeInvalid === 'null') return 'null';
     return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   }
 
-  #string(text: string): void {
+  #writeString(text: string): void {
     if (text.length > SHORT_STRING_LENGTH && this.#tryAppendUnescaped(text)) return;
     const buffer = this.#reserve(text.length * MAX_ESCAPE_BYTES + 2);
-    buffer[this.#end] = QUOTE;
-    const end = writeEscaped(buffer, this.#end + 1, text);
+    buffer[this.#bufferLength] = QUOTE;
+    const end = writeEscaped(buffer, this.#bufferLength + 1, text);
     buffer[end] = QUOTE;
-    this.#end = end + 1;
+    this.#bufferLength = end + 1;
   }
 
   /**
@@ -183,12 +184,12 @@ export class JsonEncoder {
    * needs escaping and is short enough to be escaped in the buffer.
    */
   #tryAppendUnescaped(text: string): boolean {
-    const isPlain = text.search(ESCAPED) < 0;
+    const isPlain = text.search(NEEDS_ESCAPE_PATTERN) < 0;
     if (!isPlain && text.length <= MAX_BUFFERED_STRING_LENGTH) return false;
-    this.#byte(QUOTE);
+    this.#writeByte(QUOTE);
     this.#flush();
-    this.#text += isPlain ? text : mapBytes(this.#host, text, escapeText);
-    this.#byte(QUOTE);
+    this.#flushedText += isPlain ? text : mapBytes(this.#host, text, escapeText);
+    this.#writeByte(QUOTE);
     return true;
   }
 }
@@ -197,7 +198,7 @@ export class JsonEncoder {
  * Converts the first `SHORT_OUTPUT_BYTES` bytes to a string. This is twice as fast as `latin1Slice`, which calls into Node's C++
  * code.
  */
-function firstBytes(buffer: Buffer): string {
+function shortOutputToString(buffer: Buffer): string {
   const at = (index: number): number => buffer[index] as number;
   // biome-ignore format: one argument per line would fill a page
   return String.fromCharCode(
@@ -253,7 +254,7 @@ function writeEscaped(out: Buffer, start: number, text: string): number {
     const copy = start + length * (MAX_ESCAPE_BYTES - 1);
     out.latin1Write(text, copy, length);
     // A local is faster to read in this loop than the module's variable.
-    const escapes = ESCAPES;
+    const escapes = ESCAPE_LETTER_BY_BYTE;
     for (let i = copy; i < copy + length; i++) {
       const code = out[i] as number;
       if (escapes[code] === 0) out[end++] = code;
@@ -264,7 +265,7 @@ function writeEscaped(out: Buffer, start: number, text: string): number {
 }
 
 function writeByte(out: Buffer, at: number, code: number): number {
-  const letter = ESCAPES[code] as number;
+  const letter = ESCAPE_LETTER_BY_BYTE[code] as number;
   if (letter === 0) {
     out[at] = code;
     return at + 1;
@@ -275,6 +276,6 @@ function writeByte(out: Buffer, at: number, code: number): number {
 }
 
 function isMarkedArray(metatable: LuaTable, { marksArrays }: CjsonOptions): boolean {
-  const mark = marksArrays === undefined ? undefined : metatable.get(ARRAY_MARK);
+  const mark = marksArrays === undefined ? undefined : metatable.get(ARRAY_MARKER_FIELD);
   return mark !== undefined && mark !== false;
 }

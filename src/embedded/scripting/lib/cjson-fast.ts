@@ -6,9 +6,9 @@
  * objects. It scans a copy of the input in a buffer, because V8 reads bytes faster from a buffer than from a string.
  */
 import { bytes } from '../../../base/bytes.ts';
-import { textAt, writeLatin1 } from '../../../base/memory/latin1.ts';
+import { readLatin1, writeLatin1 } from '../../../base/memory/latin1.ts';
 import {
-  detached,
+  detachSubstring,
   type LuaHost,
   LuaTable,
   type LuaValue,
@@ -20,18 +20,18 @@ import { JSON_NULL } from './cjson-option.ts';
 import { MAX_FIELDS, RecordShapes } from './record-shape.ts';
 
 /** Returned for input that this decoder doesn't handle. */
-export const NOT_PLAIN: unique symbol = Symbol('not plain');
+export const NEEDS_FALLBACK: unique symbol = Symbol('not plain');
 
 /** Input that is nested more deeply than this is left to the decoder in cjson-decode.ts. */
 const MAX_DEPTH = 500;
 /** A double represents every integer with this many digits exactly. */
 const SAFE_DIGITS = 15;
 /** Powers of ten that are exact as doubles. Dividing by one rounds only once, so the result equals that of `strtod`. */
-const POWERS = Array.from({ length: SAFE_DIGITS + 1 }, (_, i) => 10 ** i);
+const POWERS_OF_TEN = Array.from({ length: SAFE_DIGITS + 1 }, (_, i) => 10 ** i);
 /**
  * Arrays up to this length are collected first and then made into a table of the right size, which avoids growing it.
  */
-const SHORT_LIST = 64;
+const SHORT_ARRAY_LENGTH = 64;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 const QUOTE = 34;
@@ -51,128 +51,128 @@ export const SIMPLE_ESCAPES = Uint8Array.from({ length: 256 }, (_, code) => {
   return at < 0 ? NUL : '"\\/\b\f\n\r\t'.charCodeAt(at);
 });
 /** Maps each hexadecimal digit to its value, and other bytes to -1. */
-const HEX = Int8Array.from({ length: 256 }, (_, code) =>
+const HEX_VALUE_BY_BYTE = Int8Array.from({ length: 256 }, (_, code) =>
   '0123456789abcdef'.indexOf(String.fromCharCode(code).toLowerCase()),
 );
 /** Size of the reusable input buffer. Longer input gets its own buffer. */
-const REUSED_BYTES = 16_384;
+const REUSED_BUFFER_BYTES = 16_384;
 
 /** The cost of decoding a value, in fuel (the VM's unit of work). Values are charged in batches of `VALUES_PER_CHARGE`. */
 export const VALUE_FUEL = 2;
 export const VALUES_PER_CHARGE = 64;
 
-export class PlainDecoder {
+export class FastJsonDecoder {
   readonly #host: LuaHost;
   readonly #shapes = new RecordShapes();
   #text = '';
-  readonly #reusedBytes = Buffer.allocUnsafeSlow(REUSED_BYTES);
+  readonly #reusedBytes = Buffer.allocUnsafeSlow(REUSED_BUFFER_BYTES);
   /** The input, followed by a NUL sentinel that ends every scanning loop. */
   #bytes = this.#reusedBytes;
   #maxDepth = 0;
-  #at = 0;
-  #values = 0;
+  #offset = 0;
+  #valueCount = 0;
 
   constructor(host: LuaHost) {
     this.#host = host;
   }
 
-  /** Decodes JSON nested no deeper than `maxDepth`, or returns NOT_PLAIN. */
-  decode(text: string, maxDepth: number): LuaValue | typeof NOT_PLAIN {
+  /** Decodes JSON nested no deeper than `maxDepth`, or returns NEEDS_FALLBACK. */
+  decode(text: string, maxDepth: number): LuaValue | typeof NEEDS_FALLBACK {
     this.#text = text;
-    this.#bytes = text.length < REUSED_BYTES ? this.#reusedBytes : Buffer.allocUnsafe(text.length + 1);
+    this.#bytes = text.length < REUSED_BUFFER_BYTES ? this.#reusedBytes : Buffer.allocUnsafe(text.length + 1);
     writeLatin1(this.#bytes, bytes(text), 0);
     this.#bytes[text.length] = NUL;
     this.#maxDepth = Math.min(maxDepth, MAX_DEPTH);
-    this.#at = 0;
-    const value = this.#value(0);
+    this.#offset = 0;
+    const value = this.#parseValue(0);
     this.#skipSpace();
-    const isWhole = this.#at === text.length;
+    const isWhole = this.#offset === text.length;
     this.#text = '';
     this.#bytes = this.#reusedBytes;
-    return isWhole ? value : NOT_PLAIN;
+    return isWhole ? value : NEEDS_FALLBACK;
   }
 
-  #value(depth: number): LuaValue | typeof NOT_PLAIN {
-    if (++this.#values % VALUES_PER_CHARGE === 0) this.#host.charge(VALUES_PER_CHARGE * VALUE_FUEL);
+  #parseValue(depth: number): LuaValue | typeof NEEDS_FALLBACK {
+    if (++this.#valueCount % VALUES_PER_CHARGE === 0) this.#host.charge(VALUES_PER_CHARGE * VALUE_FUEL);
     const code = this.#skipSpace();
-    if (code === QUOTE) return this.#string();
-    if (code === 0x7b) return depth < this.#maxDepth ? this.#object(depth + 1) : NOT_PLAIN;
-    if (code === 0x5b) return depth < this.#maxDepth ? this.#array(depth + 1) : NOT_PLAIN;
-    if (code === 0x74) return this.#literal('true', true);
-    if (code === 0x66) return this.#literal('false', false);
-    return code === 0x6e ? this.#literal('null', JSON_NULL) : this.#number(code);
+    if (code === QUOTE) return this.#parseString();
+    if (code === 0x7b) return depth < this.#maxDepth ? this.#parseObject(depth + 1) : NEEDS_FALLBACK;
+    if (code === 0x5b) return depth < this.#maxDepth ? this.#parseArray(depth + 1) : NEEDS_FALLBACK;
+    if (code === 0x74) return this.#parseLiteral('true', true);
+    if (code === 0x66) return this.#parseLiteral('false', false);
+    return code === 0x6e ? this.#parseLiteral('null', JSON_NULL) : this.#parseNumber(code);
   }
 
   /** Skips whitespace and returns the next byte, or NUL at the end. */
   #skipSpace(): number {
     for (;;) {
-      const code = this.#bytes[this.#at] as number;
+      const code = this.#bytes[this.#offset] as number;
       if (code !== 32 && code !== 10 && code !== 13 && code !== 9) return code;
-      this.#at++;
+      this.#offset++;
     }
   }
 
-  #string(): string | typeof NOT_PLAIN {
+  #parseString(): string | typeof NEEDS_FALLBACK {
     const input = this.#bytes;
-    const start = this.#at + 1;
+    const start = this.#offset + 1;
     for (let at = start; ; at++) {
       const code = input[at];
       if (code === QUOTE) {
-        this.#at = at + 1;
-        return detached(this.#text.slice(start, at), this.#text.length);
+        this.#offset = at + 1;
+        return detachSubstring(this.#text.slice(start, at), this.#text.length);
       }
       if (code === BACKSLASH) return this.#unescape(start, at);
-      if (code === NUL) return NOT_PLAIN;
+      if (code === NUL) return NEEDS_FALLBACK;
     }
   }
 
   /** Decodes the rest of a string in place, which works because an escape is longer than the bytes it stands for. */
-  #unescape(start: number, firstEscape: number): string | typeof NOT_PLAIN {
+  #unescape(start: number, firstEscape: number): string | typeof NEEDS_FALLBACK {
     const input = this.#bytes;
     let end = firstEscape;
     for (let at = firstEscape; ; at++) {
       let code = input[at] as number;
       if (code === QUOTE) {
-        this.#at = at + 1;
-        return textAt(input, start, end - start);
+        this.#offset = at + 1;
+        return readLatin1(input, start, end - start);
       }
       if (code === BACKSLASH) {
         const letter = input[++at] as number;
         if (letter === LETTER_U) {
           const point = codePointAt(input, at + 1);
-          if (point < 0) return NOT_PLAIN;
+          if (point < 0) return NEEDS_FALLBACK;
           end = putUtf8(input, end, point);
           at += point > 0xffff ? 10 : 4;
           continue;
         }
         code = SIMPLE_ESCAPES[letter] as number;
       }
-      if (code === NUL) return NOT_PLAIN;
+      if (code === NUL) return NEEDS_FALLBACK;
       input[end++] = code;
     }
   }
 
-  #object(depth: number): LuaTable | typeof NOT_PLAIN {
-    this.#at++;
+  #parseObject(depth: number): LuaTable | typeof NEEDS_FALLBACK {
+    this.#offset++;
     if (this.#skipSpace() === OBJECT_END) {
-      this.#at++;
+      this.#offset++;
       return new LuaTable();
     }
     const keys: string[] = [];
     const values: LuaValue[] = [];
     let large: LuaTable | undefined;
     for (;;) {
-      const key = large ? this.#key() : (this.#expectedKey(depth, keys.length) ?? this.#key());
-      if (key === NOT_PLAIN) return NOT_PLAIN;
-      const value = this.#value(depth);
-      if (value === NOT_PLAIN) return NOT_PLAIN;
+      const key = large ? this.#parseKey() : (this.#tryPredictedKey(depth, keys.length) ?? this.#parseKey());
+      if (key === NEEDS_FALLBACK) return NEEDS_FALLBACK;
+      const value = this.#parseValue(depth);
+      if (value === NEEDS_FALLBACK) return NEEDS_FALLBACK;
       if (large) large.set(key, value);
       else if (keys.push(key) + values.push(value) > 2 * MAX_FIELDS)
-        large = this.#shapes.table(depth, keys, values);
+        large = this.#shapes.buildTable(depth, keys, values);
       const after = this.#skipSpace();
-      this.#at++;
-      if (after === OBJECT_END) return large ?? this.#shapes.table(depth, keys, values);
-      if (after !== COMMA) return NOT_PLAIN;
+      this.#offset++;
+      if (after === OBJECT_END) return large ?? this.#shapes.buildTable(depth, keys, values);
+      if (after !== COMMA) return NEEDS_FALLBACK;
     }
   }
 
@@ -180,77 +180,77 @@ export class PlainDecoder {
    * Predicts the next field name from earlier objects at this depth. If the prediction is right, consumes the name and
    * colon.
    */
-  #expectedKey(depth: number, index: number): string | undefined {
-    const name = this.#shapes.nameAt(depth, index);
-    if (name !== undefined && this.#skipName(name)) return name;
-    const earlier = this.#shapes.earlierNameAt(depth, index);
-    return earlier !== undefined && this.#skipName(earlier) ? earlier : undefined;
+  #tryPredictedKey(depth: number, index: number): string | undefined {
+    const name = this.#shapes.predictName(depth, index);
+    if (name !== undefined && this.#trySkipName(name)) return name;
+    const earlier = this.#shapes.predictFallbackName(depth, index);
+    return earlier !== undefined && this.#trySkipName(earlier) ? earlier : undefined;
   }
 
   /** Reads a field name and the colon after it. */
-  #key(): string | typeof NOT_PLAIN {
-    if (this.#skipSpace() !== QUOTE) return NOT_PLAIN;
-    const key = this.#string();
-    if (key === NOT_PLAIN || this.#skipSpace() !== COLON) return NOT_PLAIN;
-    this.#at++;
+  #parseKey(): string | typeof NEEDS_FALLBACK {
+    if (this.#skipSpace() !== QUOTE) return NEEDS_FALLBACK;
+    const key = this.#parseString();
+    if (key === NEEDS_FALLBACK || this.#skipSpace() !== COLON) return NEEDS_FALLBACK;
+    this.#offset++;
     return key;
   }
 
   /** If the next field is `name`, consumes the name and colon and returns true. */
-  #skipName(name: string): boolean {
+  #trySkipName(name: string): boolean {
     if (this.#skipSpace() !== QUOTE) return false;
-    const start = this.#at;
+    const start = this.#offset;
     const end = start + 1 + name.length;
-    if (!this.#hasAt(name, start + 1) || this.#bytes[end] !== QUOTE) return false;
-    this.#at = end + 1;
+    if (!this.#matchesAt(name, start + 1) || this.#bytes[end] !== QUOTE) return false;
+    this.#offset = end + 1;
     if (this.#skipSpace() === COLON) {
-      this.#at++;
+      this.#offset++;
       return true;
     }
-    this.#at = start;
+    this.#offset = start;
     return false;
   }
 
-  #hasAt(word: string, start: number): boolean {
+  #matchesAt(word: string, start: number): boolean {
     const input = this.#bytes;
     if (start + word.length > this.#text.length) return false;
     for (let i = 0; i < word.length; i++) if (input[start + i] !== word.charCodeAt(i)) return false;
     return true;
   }
 
-  #array(depth: number): LuaTable | typeof NOT_PLAIN {
-    this.#at++;
+  #parseArray(depth: number): LuaTable | typeof NEEDS_FALLBACK {
+    this.#offset++;
     if (this.#skipSpace() === ARRAY_END) {
-      this.#at++;
+      this.#offset++;
       return new LuaTable();
     }
     const values: LuaValue[] = [];
     let large: LuaTable | undefined;
     for (let i = 1; ; i++) {
-      const value = this.#value(depth);
-      if (value === NOT_PLAIN) return NOT_PLAIN;
+      const value = this.#parseValue(depth);
+      if (value === NEEDS_FALLBACK) return NEEDS_FALLBACK;
       if (large) large.setNumber(i, value);
-      else if (values.push(value) === SHORT_LIST) large = listOf(values);
+      else if (values.push(value) === SHORT_ARRAY_LENGTH) large = buildArrayTable(values);
       const after = this.#skipSpace();
-      this.#at++;
-      if (after === ARRAY_END) return large ?? listOf(values);
-      if (after !== COMMA) return NOT_PLAIN;
+      this.#offset++;
+      if (after === ARRAY_END) return large ?? buildArrayTable(values);
+      if (after !== COMMA) return NEEDS_FALLBACK;
     }
   }
 
-  #literal(word: string, value: LuaValue): LuaValue | typeof NOT_PLAIN {
-    if (!this.#hasAt(word, this.#at)) return NOT_PLAIN;
-    this.#at += word.length;
+  #parseLiteral(word: string, value: LuaValue): LuaValue | typeof NEEDS_FALLBACK {
+    if (!this.#matchesAt(word, this.#offset)) return NEEDS_FALLBACK;
+    this.#offset += word.length;
     return value;
   }
 
   /**
-   * Parses a number: short ones digit by digit, others with `Number`. Returns NOT_PLAIN for forms that only `strtod`
+   * Parses a number: short ones digit by digit, others with `Number`. Returns NEEDS_FALLBACK for forms that only `strtod`
    * accepts.
    */
-  #number(first: number): number | typeof NOT_PLAIN {
+  #parseNumber(first: number): number | typeof NEEDS_FALLBACK {
     const input = this.#bytes;
-    let at = this.#at;
+    let at = this.#offset;
     let code = first === MINUS ? (input[++at] as number) : first;
     const start = at;
     let digits = 0;
@@ -262,32 +262,32 @@ export class PlainDecoder {
         digits = digits * 10 + code - ZERO;
         decimals++;
       }
-      if (decimals === 0) return NOT_PLAIN;
+      if (decimals === 0) return NEEDS_FALLBACK;
     }
     const isCanonical = whole === 1 || (whole > 0 && input[start] !== ZERO);
     if (isCanonical && whole + decimals <= SAFE_DIGITS && isDelimiter(code)) {
-      this.#at = at;
-      const size = decimals === 0 ? digits : digits / (POWERS[decimals] as number);
+      this.#offset = at;
+      const size = decimals === 0 ? digits : digits / (POWERS_OF_TEN[decimals] as number);
       return first === MINUS ? -size : size;
     }
-    NUMBER.lastIndex = this.#at;
+    NUMBER.lastIndex = this.#offset;
     const match = NUMBER.exec(this.#text);
-    if (match === null || !isDelimiter(input[NUMBER.lastIndex] as number)) return NOT_PLAIN;
-    this.#at = NUMBER.lastIndex;
+    if (match === null || !isDelimiter(input[NUMBER.lastIndex] as number)) return NEEDS_FALLBACK;
+    this.#offset = NUMBER.lastIndex;
     return Number(match[0]);
   }
 }
 
 /** Builds a table with the same layout as if these values had been appended one at a time. */
-function listOf(values: readonly LuaValue[]): LuaTable {
+function buildArrayTable(values: readonly LuaValue[]): LuaTable {
   return listTable(values, 0, values.length, sizeAfterAppends(values.length));
 }
 
 /** Parses four hexadecimal digits. Returns -1 if they are invalid. */
-function unitAt(input: Uint8Array, at: number): number {
+function codeUnitAt(input: Uint8Array, at: number): number {
   let unit = 0;
   for (let i = at; i < at + 4; i++) {
-    const digit = HEX[input[i] as number] as number;
+    const digit = HEX_VALUE_BY_BYTE[input[i] as number] as number;
     if (digit < 0) return -1;
     unit = (unit << 4) | digit;
   }
@@ -296,10 +296,10 @@ function unitAt(input: Uint8Array, at: number): number {
 
 /** Parses the digits of a `\u` escape, and the second escape of a surrogate pair. Returns -1 if they are invalid. */
 function codePointAt(input: Uint8Array, at: number): number {
-  const high = unitAt(input, at);
+  const high = codeUnitAt(input, at);
   if (high < 0xd800 || high > 0xdfff) return high;
   if (high > 0xdbff || input[at + 4] !== BACKSLASH || input[at + 5] !== LETTER_U) return -1;
-  const low = unitAt(input, at + 6);
+  const low = codeUnitAt(input, at + 6);
   return low < 0xdc00 || low > 0xdfff ? -1 : 0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00);
 }
 

@@ -32,14 +32,14 @@ export interface CjsonOptions {
    */
   marksArrays: boolean | undefined;
   /** Incremented whenever an option is set, so that changes are cheap to detect. */
-  changes: number;
+  changeCount: number;
 }
 
 /** cjson.null, which represents JSON's null. */
 export const JSON_NULL = new Userdata();
 
 /** The metatable field that makes the encoder treat a table as an array. */
-export const ARRAY_MARK = bytes('__is_cjson_array');
+export const ARRAY_MARKER_FIELD = bytes('__is_cjson_array');
 
 const INT_MAX = 2147483647;
 const MAX_PRECISION = 14;
@@ -56,7 +56,7 @@ export function defaultOptions(canMarkArrays = true): CjsonOptions {
     encodeInvalid: 'off',
     decodeInvalid: true,
     marksArrays: canMarkArrays ? false : undefined,
-    changes: 0,
+    changeCount: 0,
   };
 }
 
@@ -67,7 +67,7 @@ export function optionSetters(options: CjsonOptions): Library {
     Object.entries(setters).map(([name, set]) => [
       name,
       (...args: LuaValue[]) => {
-        options.changes++;
+        options.changeCount++;
         return set(...args);
       },
     ]),
@@ -80,10 +80,14 @@ function settersOf(options: CjsonOptions): Readonly<Record<string, (...args: Lua
       decode_array_with_array_mt: booleanSetter(options, 'marksArrays'),
     }),
     encode_sparse_array: (...args) => {
-      limitArguments(args, 3);
-      options.sparseConvert = booleanOption(args, 1, options.sparseConvert);
-      options.sparseRatio = integerOption(args, 2, { current: options.sparseRatio, min: 0, max: INT_MAX });
-      options.sparseSafe = integerOption(args, 3, { current: options.sparseSafe, min: 0, max: INT_MAX });
+      checkMaxArguments(args, 3);
+      options.sparseConvert = readBooleanOption(args, 1, options.sparseConvert);
+      options.sparseRatio = readIntegerOption(args, 2, {
+        current: options.sparseRatio,
+        min: 0,
+        max: INT_MAX,
+      });
+      options.sparseSafe = readIntegerOption(args, 3, { current: options.sparseSafe, min: 0, max: INT_MAX });
       return [options.sparseConvert, options.sparseRatio, options.sparseSafe];
     },
     encode_max_depth: integerSetter(options, 'encodeMaxDepth', INT_MAX),
@@ -91,8 +95,8 @@ function settersOf(options: CjsonOptions): Readonly<Record<string, (...args: Lua
     encode_number_precision: integerSetter(options, 'precision', MAX_PRECISION),
     encode_keep_buffer: booleanSetter(options, 'keepBuffer'),
     encode_invalid_numbers: (...args) => {
-      limitArguments(args, 1);
-      if (args[0] !== undefined) options.encodeInvalid = invalidOption(args);
+      checkMaxArguments(args, 1);
+      if (args[0] !== undefined) options.encodeInvalid = readEncodeInvalidOption(args);
       return options.encodeInvalid === 'null' ? bytes('null') : options.encodeInvalid === 'on';
     },
     decode_invalid_numbers: booleanSetter(options, 'decodeInvalid'),
@@ -105,8 +109,8 @@ function integerSetter(
   max: number,
 ): (...args: LuaValue[]) => number {
   return (...args) => {
-    limitArguments(args, 1);
-    options[name] = integerOption(args, 1, { current: options[name], min: 1, max });
+    checkMaxArguments(args, 1);
+    options[name] = readIntegerOption(args, 1, { current: options[name], min: 1, max });
     return options[name];
   };
 }
@@ -116,28 +120,28 @@ function booleanSetter(
   name: 'keepBuffer' | 'decodeInvalid' | 'marksArrays',
 ): (...args: LuaValue[]) => boolean {
   return (...args) => {
-    limitArguments(args, 1);
-    return (options[name] = booleanOption(args, 1, options[name] ?? false));
+    checkMaxArguments(args, 1);
+    return (options[name] = readBooleanOption(args, 1, options[name] ?? false));
   };
 }
 
-function limitArguments(args: readonly LuaValue[], most: number): void {
+function checkMaxArguments(args: readonly LuaValue[], most: number): void {
   if (args.length > most) badArgument(most + 1, 'found too many arguments');
 }
 
-function booleanOption(args: readonly LuaValue[], position: number, current: boolean): boolean {
+function readBooleanOption(args: readonly LuaValue[], position: number, current: boolean): boolean {
   const value = args[position - 1];
   if (value === undefined) return current;
-  return typeof value === 'boolean' ? value : enumOption(args, position, ['off', 'on']) === 'on';
+  return typeof value === 'boolean' ? value : readEnumOption(args, position, ['off', 'on']) === 'on';
 }
 
-function invalidOption(args: readonly LuaValue[]): CjsonOptions['encodeInvalid'] {
+function readEncodeInvalidOption(args: readonly LuaValue[]): CjsonOptions['encodeInvalid'] {
   const [value] = args;
   if (typeof value === 'boolean') return value ? 'on' : 'off';
-  return enumOption(args, 1, ['off', 'on', 'null']);
+  return readEnumOption(args, 1, ['off', 'on', 'null']);
 }
 
-function enumOption<Choice extends string>(
+function readEnumOption<Choice extends string>(
   args: readonly LuaValue[],
   position: number,
   words: readonly Choice[],
@@ -148,7 +152,7 @@ function enumOption<Choice extends string>(
 }
 
 /** Reads an integer argument. As in lua-cjson, the error always names argument 1. */
-function integerOption(
+function readIntegerOption(
   args: readonly LuaValue[],
   position: number,
   { current, min, max }: { current: number; min: number; max: number },

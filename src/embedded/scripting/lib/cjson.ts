@@ -11,7 +11,7 @@ import {
 } from '../../../vm/index.ts';
 import { decodeJson } from './cjson-decode.ts';
 import { JsonEncoder } from './cjson-encode.ts';
-import { PlainDecoder } from './cjson-fast.ts';
+import { FastJsonDecoder } from './cjson-fast.ts';
 import { type CjsonOptions, defaultOptions, JSON_NULL, optionSetters } from './cjson-option.ts';
 
 /** The library's members, in lua-cjson's registration order. `install` builds the table that `cjson.new` returns. */
@@ -23,7 +23,7 @@ export function cjsonLibrary(
   /**
    * The decoder and encoder are created on first use. Most scripts need neither, and their modules are loaded lazily.
    */
-  let decoder: PlainDecoder | undefined;
+  let decoder: FastJsonDecoder | undefined;
   let encoder: JsonEncoder | undefined;
   return {
     encode: returnsString((...args) => {
@@ -37,7 +37,7 @@ export function cjsonLibrary(
       if (args.length !== 1) badArgument(1, 'expected 1 argument');
       const text = checkString(1, args[0], args.length);
       host.charge(text.length >> 4);
-      decoder ??= new PlainDecoder(host);
+      decoder ??= new FastJsonDecoder(host);
       return decodeJson(host, text, options, decoder);
     }),
     ...optionSetters(options),

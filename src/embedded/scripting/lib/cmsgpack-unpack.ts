@@ -1,6 +1,6 @@
 /** Decodes MessagePack for `cmsgpack.unpack`. */
 import {
-  detached,
+  detachSubstring,
   LuaError,
   type LuaHost,
   LuaTable,
@@ -17,7 +17,8 @@ const MAX_DEPTH = 3995;
 const scratch = new DataView(new ArrayBuffer(8));
 
 /** lua-cmsgpack's stack overflow error. An overflow at the start of an array has a different message. */
-const TOO_MANY = 'stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)';
+const TOO_MANY_RESULTS =
+  'stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)';
 
 /** State that is shared between decoding calls. */
 export interface DecodeContext {
@@ -33,13 +34,13 @@ export function unpackItems(
   limit: number,
   offset: number,
 ): { values: LuaValue[]; end: number } {
-  const cursor = new Cursor(decoding, data, offset);
+  const cursor = new MsgpackReader(decoding, data, offset);
   const values: LuaValue[] = [];
-  while (cursor.at < data.length && values.length < limit) {
-    if (values.length >= MAX_VALUES) raise(TOO_MANY);
+  while (cursor.offset < data.length && values.length < limit) {
+    if (values.length >= MAX_VALUES) raise(TOO_MANY_RESULTS);
     values.push(cursor.value());
   }
-  return { values, end: cursor.at };
+  return { values, end: cursor.offset };
 }
 
 /** A table that is still being decoded. */
@@ -47,7 +48,7 @@ interface Frame {
   readonly table: LuaTable;
   readonly isFull: boolean;
   /** The key that probably comes next in this map, predicted from maps that were decoded earlier. */
-  readonly nextName: string | undefined;
+  readonly predictedKey: string | undefined;
   put(value: LuaValue): void;
 }
 
@@ -56,7 +57,7 @@ const MAX_PREALLOCATED = 256;
 
 class ArrayFrame implements Frame {
   table: LuaTable;
-  readonly nextName = undefined;
+  readonly predictedKey = undefined;
   readonly #length: number;
   #count = 0;
   #isPreallocated: boolean;
@@ -92,22 +93,22 @@ class ArrayFrame implements Frame {
 /** Decodes a large map directly into a Lua table. Each key is kept until its value has been decoded. */
 class MapFrame implements Frame {
   readonly table = new LuaTable();
-  readonly nextName = undefined;
-  #left: number;
+  readonly predictedKey = undefined;
+  #remainingCount: number;
   #key: LuaValue = undefined;
   #hasKey = false;
 
   constructor(length: number) {
-    this.#left = length;
+    this.#remainingCount = length;
   }
 
   get isFull(): boolean {
-    return this.#left === 0;
+    return this.#remainingCount === 0;
   }
 
   put(value: LuaValue): void {
     if (this.#hasKey) {
-      this.#left--;
+      this.#remainingCount--;
       checkKey(this.#key);
       this.table.set(this.#key, value);
     } else this.#key = value;
@@ -133,16 +134,16 @@ class RecordFrame implements Frame {
   }
 
   get table(): LuaTable {
-    return this.#shapes.table(this.#depth, this.#keys, this.#values);
+    return this.#shapes.buildTable(this.#depth, this.#keys, this.#values);
   }
 
   get isFull(): boolean {
     return this.#values.length === this.#length;
   }
 
-  get nextName(): string | undefined {
+  get predictedKey(): string | undefined {
     return this.#keys.length === this.#values.length
-      ? this.#shapes.nameAt(this.#depth, this.#keys.length)
+      ? this.#shapes.predictName(this.#depth, this.#keys.length)
       : undefined;
   }
 
@@ -164,16 +165,16 @@ function checkKey(key: LuaValue): void {
 const ITEM_FUEL = 2;
 const ITEMS_PER_CHARGE = 64;
 
-class Cursor {
+class MsgpackReader {
   readonly #host: LuaHost;
   readonly #shapes: RecordShapes;
   readonly #data: string;
-  at: number;
-  #items = 0;
+  offset: number;
+  #itemCount = 0;
   /** The innermost unfinished table, which receives the next item. */
   #frame: Frame | undefined;
   /** The enclosing frames, outermost first. An explicit stack replaces recursion, because nesting may be deep. */
-  readonly #outer: (Frame | undefined)[] = [];
+  readonly #outerFrames: (Frame | undefined)[] = [];
   /** Set if the last item was the header of a non-empty array or map. */
   #newFrame: Frame | undefined;
 
@@ -181,17 +182,17 @@ class Cursor {
     this.#host = host;
     this.#shapes = shapes;
     this.#data = data;
-    this.at = at;
+    this.offset = at;
   }
 
   /** Reads the next value, including everything nested in it. */
   value(): LuaValue {
     for (;;) {
       this.#newFrame = undefined;
-      if (++this.#items % ITEMS_PER_CHARGE === 0) this.#host.charge(ITEMS_PER_CHARGE * ITEM_FUEL);
-      let value = this.#item();
+      if (++this.#itemCount % ITEMS_PER_CHARGE === 0) this.#host.charge(ITEMS_PER_CHARGE * ITEM_FUEL);
+      let value = this.#readItem();
       if (this.#newFrame !== undefined) {
-        this.#outer.push(this.#frame);
+        this.#outerFrames.push(this.#frame);
         this.#frame = this.#newFrame;
         continue;
       }
@@ -201,7 +202,7 @@ class Cursor {
         frame.put(value);
         if (!frame.isFull) break;
         value = frame.table;
-        this.#frame = this.#outer.pop();
+        this.#frame = this.#outerFrames.pop();
       }
     }
   }
@@ -210,19 +211,20 @@ class Cursor {
    * Reads a scalar, or the header of an array or map. Short strings, arrays and maps store their length in the tag
    * byte.
    */
-  #item(): LuaValue {
-    if (this.at >= this.#data.length) missing();
-    const tag = this.#data.charCodeAt(this.at++);
+  #readItem(): LuaValue {
+    if (this.offset >= this.#data.length) throwMissingBytes();
+    const tag = this.#data.charCodeAt(this.offset++);
     if (tag < 0x80) return tag;
     if (tag >= 0xe0) return tag - 256;
-    if (tag < 0xa0) return this.#begin(tag < 0x90, tag & 15);
-    return tag < 0xc0 ? this.#take(tag & 31) : this.#tagged(tag);
+    if (tag < 0xa0) return this.#beginTable(tag < 0x90, tag & 15);
+    return tag < 0xc0 ? this.#readBytes(tag & 31) : this.#readTagged(tag);
   }
 
   /** Starts an array or map. Returns the table at once if it is empty. */
-  #begin(isMap: boolean, length: number): LuaValue {
-    const depth = this.#outer.length;
-    if (depth >= MAX_DEPTH) raise(isMap ? TOO_MANY : 'stack overflow (in function mp_decode_to_lua_array)');
+  #beginTable(isMap: boolean, length: number): LuaValue {
+    const depth = this.#outerFrames.length;
+    if (depth >= MAX_DEPTH)
+      raise(isMap ? TOO_MANY_RESULTS : 'stack overflow (in function mp_decode_to_lua_array)');
     if (length === 0) return new LuaTable();
     if (!isMap) this.#newFrame = new ArrayFrame(length);
     else if (length > MAX_FIELDS) this.#newFrame = new MapFrame(length);
@@ -230,8 +232,8 @@ class Cursor {
     return undefined;
   }
 
-  #tagged(tag: number): LuaValue {
-    if (tag >= 0xca && tag <= 0xd3) return this.#number(tag);
+  #readTagged(tag: number): LuaValue {
+    if (tag >= 0xca && tag <= 0xd3) return this.#readNumber(tag);
     switch (tag) {
       case 0xc0:
         return undefined;
@@ -241,59 +243,59 @@ class Cursor {
       case 0xd9:
       case 0xda:
       case 0xdb:
-        return this.#take(this.#unsigned(2 ** (tag - 0xd9)));
+        return this.#readBytes(this.#readUnsigned(2 ** (tag - 0xd9)));
       case 0xdc:
       case 0xdd:
-        return this.#begin(false, this.#unsigned(tag === 0xdc ? 2 : 4));
+        return this.#beginTable(false, this.#readUnsigned(tag === 0xdc ? 2 : 4));
       case 0xde:
       case 0xdf:
-        return this.#begin(true, this.#unsigned(tag === 0xde ? 2 : 4));
+        return this.#beginTable(true, this.#readUnsigned(tag === 0xde ? 2 : 4));
       default:
         return raise('Bad data format in input.');
     }
   }
 
   /** Reads a float, or an unsigned or signed integer of 1, 2, 4 or 8 bytes. */
-  #number(tag: number): number {
-    if (tag === 0xca) return this.#fill(4).getFloat32(0);
-    if (tag === 0xcb) return this.#fill(8).getFloat64(0);
+  #readNumber(tag: number): number {
+    if (tag === 0xca) return this.#readIntoScratch(4).getFloat32(0);
+    if (tag === 0xcb) return this.#readIntoScratch(8).getFloat64(0);
     const size = 2 ** ((tag - 0xcc) & 3);
     // The library reads unsigned 64-bit integers as signed ones.
-    if (size === 8) return this.#fill(8).getInt32(0) * 2 ** 32 + scratch.getUint32(4);
-    const value = this.#unsigned(size);
+    if (size === 8) return this.#readIntoScratch(8).getInt32(0) * 2 ** 32 + scratch.getUint32(4);
+    const value = this.#readUnsigned(size);
     const limit = 2 ** (8 * size - 1);
     return tag >= 0xd0 && value >= limit ? value - 2 * limit : value;
   }
 
-  #take(length: number): string {
-    const start = this.at;
+  #readBytes(length: number): string {
+    const start = this.offset;
     this.#skip(length);
-    const name = this.#frame?.nextName;
+    const name = this.#frame?.predictedKey;
     if (name !== undefined && name.length === length && this.#data.startsWith(name, start)) return name;
-    return detached(this.#data.slice(start, this.at), this.#data.length);
+    return detachSubstring(this.#data.slice(start, this.offset), this.#data.length);
   }
 
   #skip(length: number): void {
-    this.at += length;
-    if (this.at > this.#data.length) missing();
+    this.offset += length;
+    if (this.offset > this.#data.length) throwMissingBytes();
   }
 
-  #unsigned(size: number): number {
-    const end = this.at + size;
-    if (end > this.#data.length) missing();
+  #readUnsigned(size: number): number {
+    const end = this.offset + size;
+    if (end > this.#data.length) throwMissingBytes();
     let value = 0;
-    while (this.at < end) value = value * 256 + this.#data.charCodeAt(this.at++);
+    while (this.offset < end) value = value * 256 + this.#data.charCodeAt(this.offset++);
     return value;
   }
 
-  #fill(size: number): DataView {
-    const start = this.at;
+  #readIntoScratch(size: number): DataView {
+    const start = this.offset;
     this.#skip(size);
     for (let i = 0; i < size; i++) scratch.setUint8(i, this.#data.charCodeAt(start + i));
     return scratch;
   }
 }
 
-function missing(): never {
+function throwMissingBytes(): never {
   return raise('Missing bytes in input.');
 }

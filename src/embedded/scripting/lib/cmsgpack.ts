@@ -69,8 +69,8 @@ function packHeader(
   return length <= 0xffff ? long + twoBytes(length) : longer + fourBytes(length);
 }
 
-const ARRAY = { short: 0x90, long: '\xdc', longer: '\xdd' };
-const MAP = { short: 0x80, long: '\xde', longer: '\xdf' };
+const ARRAY_TAGS = { short: 0x90, long: '\xdc', longer: '\xdd' };
+const MAP_TAGS = { short: 0x80, long: '\xde', longer: '\xdf' };
 
 /** Counts a table's entries, and checks whether their keys are 1, 2, 3… with no gaps. */
 function inspectTable(table: LuaTable): { readonly count: number; readonly isArray: boolean } {
@@ -94,7 +94,7 @@ function packTable(host: LuaHost, table: LuaTable, level: number): string {
   host.charge(1 + (count >> 2));
   if (!isArray) return packMap(host, table, count, level);
   const length = table.length();
-  let packed = packHeader(length, ARRAY);
+  let packed = packHeader(length, ARRAY_TAGS);
   for (let i = 1; i <= length; i++) {
     packed += packValue(host, table.getNumber(i), level + 1);
     if (i % ITEMS_PER_CHARGE === 0) host.charge(ITEMS_PER_CHARGE);
@@ -103,7 +103,7 @@ function packTable(host: LuaHost, table: LuaTable, level: number): string {
 }
 
 function packMap(host: LuaHost, table: LuaTable, count: number, level: number): string {
-  let packed = packHeader(count, MAP);
+  let packed = packHeader(count, MAP_TAGS);
   let turns = 0;
   for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
     packed +=
@@ -131,7 +131,7 @@ function pack(host: LuaHost, args: readonly LuaValue[]): string {
 /**
  * Decodes up to `limit` items starting at `offset`. The first result is the next offset, or -1 at the end of the data.
  */
-function unpackSome(
+function unpackWithOffset(
   decoding: DecodeContext,
   data: string,
   limit: number,
@@ -145,7 +145,7 @@ function unpackSome(
   return [end === data.length ? -1 : end, ...values];
 }
 
-const integer = (position: number, value: LuaValue, count?: number): number =>
+const checkInteger = (position: number, value: LuaValue, count?: number): number =>
   Math.trunc(checkNumber(position, value, count)) | 0;
 
 /** The library's members, in lua-cmsgpack's registration order. */
@@ -158,13 +158,13 @@ export function cmsgpackLibrary(host: LuaHost): Library {
       return unpackItems(decoding, data, Number.POSITIVE_INFINITY, 0).values;
     },
     unpack_one: (...args) => {
-      const offset = args[1] === undefined ? 0 : integer(2, args[1]);
-      return unpackSome(decoding, checkString(1, args[0], args.length), 1, offset);
+      const offset = args[1] === undefined ? 0 : checkInteger(2, args[1]);
+      return unpackWithOffset(decoding, checkString(1, args[0], args.length), 1, offset);
     },
     unpack_limit: (...args) => {
-      const limit = integer(2, args[1], args.length);
-      const offset = args[2] === undefined ? 0 : integer(3, args[2]);
-      return unpackSome(decoding, checkString(1, args[0], args.length), limit, offset);
+      const limit = checkInteger(2, args[1], args.length);
+      const offset = args[2] === undefined ? 0 : checkInteger(3, args[2]);
+      return unpackWithOffset(decoding, checkString(1, args[0], args.length), limit, offset);
     },
     _NAME: bytes('cmsgpack'),
     _VERSION: bytes('lua-cmsgpack 0.4.0'),

@@ -8,7 +8,7 @@ import { type LuaHost, type LuaResult, LuaTable, type LuaValue } from '../../../
 export type Builtin = (...args: LuaValue[]) => LuaResult;
 
 /** Creates a table and adds `members` in order. `size` is the initial size of the hash part, or 0 to let it grow. */
-export function libraryTable(
+export function makeLibraryTable(
   host: LuaHost,
   size: number,
   members: Readonly<Record<string, Builtin | LuaValue>>,

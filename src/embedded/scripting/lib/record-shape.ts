@@ -8,7 +8,7 @@ import { type Layout, LuaTable, type LuaValue, layoutOf } from '../../../vm/inde
 /** Tables with more fields aren't treated as records. */
 export const MAX_FIELDS = 32;
 /** Names with these characters are escaped in JSON, so they can't be matched byte for byte. */
-const ESCAPED = /["\\\0]/;
+const NEEDS_ESCAPE_PATTERN = /["\\\0]/;
 
 export class RecordShape {
   /** The field names, in insertion order. */
@@ -23,22 +23,24 @@ export class RecordShape {
   /** Returns undefined if there are too many names, duplicates, or names that need escaping. */
   static of(names: readonly string[]): RecordShape | undefined {
     const isRecord = names.length <= MAX_FIELDS && new Set(names).size === names.length;
-    return isRecord && !names.some((name) => ESCAPED.test(name)) ? new RecordShape(names) : undefined;
+    return isRecord && !names.some((name) => NEEDS_ESCAPE_PATTERN.test(name))
+      ? new RecordShape(names)
+      : undefined;
   }
 
   /**
    * Builds a table by assigning `values` to this shape's fields in order. There may be fewer values than fields, but no
    * value may be nil.
    */
-  table(values: readonly LuaValue[]): LuaTable {
+  buildTable(values: readonly LuaValue[]): LuaTable {
     const table = new LuaTable();
     if (values.length < this.names.length) {
       for (const [i, value] of values.entries()) table.set(this.names[i], value);
       return table;
     }
-    const { nodes, places, lastFree } = this.#layout;
+    const { nodes, valueIndexes, lastFree } = this.#layout;
     const filled = nodes.slice();
-    for (let i = 0; i < values.length; i++) filled[places[i] as number] = values[i];
+    for (let i = 0; i < values.length; i++) filled[valueIndexes[i] as number] = values[i];
     return table.withNodes(filled, lastFree);
   }
 }
@@ -48,29 +50,30 @@ const MAX_DEPTH = 16;
 
 /** Remembers the shapes of recently decoded tables, by nesting depth. */
 export class RecordShapes {
-  readonly #shapes: (RecordShape | undefined)[] = [];
+  readonly #latestShapes: (RecordShape | undefined)[] = [];
   /**
    * The second most recent shape at each depth. We keep two because a document that is repeatedly decoded and
    * re-encoded alternates between two field orders.
    */
-  readonly #earlier: (RecordShape | undefined)[] = [];
+  readonly #previousShapes: (RecordShape | undefined)[] = [];
   /** For each depth, the number of tables that matched no cached shape. */
   readonly #missCounts: number[] = [];
 
   /** Predicts the name of field number `index` in the next table at this depth. */
-  nameAt(depth: number, index: number): string | undefined {
-    return this.#shapes[depth]?.names[index];
+  predictName(depth: number, index: number): string | undefined {
+    return this.#latestShapes[depth]?.names[index];
   }
 
-  /** Like `nameAt`, but predicts the name from the second most recent shape at this depth. */
-  earlierNameAt(depth: number, index: number): string | undefined {
-    return this.#earlier[depth]?.names[index];
+  /** Like `predictName`, but predicts the name from the second most recent shape at this depth. */
+  predictFallbackName(depth: number, index: number): string | undefined {
+    return this.#previousShapes[depth]?.names[index];
   }
 
   /** Builds a table with the same layout as if these fields had been set one at a time. No key may be nil or NaN. */
-  table(depth: number, keys: readonly LuaValue[], values: readonly LuaValue[]): LuaTable {
-    const shape = shapeWith(keys, this.#shapes[depth]) ?? shapeWith(keys, this.#earlier[depth]);
-    if (shape !== undefined && !values.includes(undefined)) return shape.table(values);
+  buildTable(depth: number, keys: readonly LuaValue[], values: readonly LuaValue[]): LuaTable {
+    const shape =
+      matchShape(keys, this.#latestShapes[depth]) ?? matchShape(keys, this.#previousShapes[depth]);
+    if (shape !== undefined && !values.includes(undefined)) return shape.buildTable(values);
     if (depth < MAX_DEPTH) this.#recordMiss(depth, keys);
     const table = new LuaTable();
     for (let i = 0; i < keys.length; i++) table.set(keys[i], values[i]);
@@ -85,13 +88,15 @@ export class RecordShapes {
     const count = (this.#missCounts[depth] ?? 0) + 1;
     this.#missCounts[depth] = count;
     if (count === 1 || (count & (count - 1)) !== 0) return;
-    this.#earlier[depth] = this.#shapes[depth];
-    this.#shapes[depth] = keys.every((key) => typeof key === 'string') ? RecordShape.of(keys) : undefined;
+    this.#previousShapes[depth] = this.#latestShapes[depth];
+    this.#latestShapes[depth] = keys.every((key) => typeof key === 'string')
+      ? RecordShape.of(keys)
+      : undefined;
   }
 }
 
 /** Returns `shape` if it has exactly these keys in this order. */
-function shapeWith(keys: readonly LuaValue[], shape: RecordShape | undefined): RecordShape | undefined {
+function matchShape(keys: readonly LuaValue[], shape: RecordShape | undefined): RecordShape | undefined {
   if (shape === undefined || shape.names.length !== keys.length) return undefined;
   for (let i = 0; i < keys.length; i++) if (shape.names[i] !== keys[i]) return undefined;
   return shape;

@@ -1,19 +1,19 @@
 /** The `struct` library. */
 import type { LuaHost, LuaTable } from '../../../vm/index.ts';
-import { libraryTable } from './library-table.ts';
+import { makeLibraryTable } from './library-table.ts';
 import { FormatCache } from './struct/format.ts';
-import { PackOutput, pack, size } from './struct/pack.ts';
+import { PackOutput, pack, packedSize } from './struct/pack.ts';
 import { unpack } from './struct/unpack.ts';
 
 const FUNCTION_COUNT = 3;
 
 /** Builds the library's table. The format cache and output buffer are created on first use. */
-export function makeStruct(host: LuaHost): LuaTable {
+export function makeStructLibrary(host: LuaHost): LuaTable {
   let formats: FormatCache | undefined;
   let text: PackOutput | undefined;
-  return libraryTable(host, FUNCTION_COUNT, {
+  return makeLibraryTable(host, FUNCTION_COUNT, {
     pack: (...args) => pack((formats ??= new FormatCache(host)), (text ??= new PackOutput()), args),
     unpack: (...args) => unpack((formats ??= new FormatCache(host)), args),
-    size: (...args) => size((formats ??= new FormatCache(host)), args),
+    size: (...args) => packedSize((formats ??= new FormatCache(host)), args),
   });
 }

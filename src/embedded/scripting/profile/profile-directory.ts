@@ -2,17 +2,17 @@
  * Writes this process's script profile to the directory that `tidelock profile` specifies. It is written at exit, and
  * also shortly after each run, because test runners kill their workers.
  */
-import { startTimeout } from '../../../base/event-loop.ts';
-import { type ResultDirectory, sharedTool } from '../coverage/result-directory.ts';
+import { realSetTimeout } from '../../../base/event-loop.ts';
+import { type ResultDirectory, sharePerDirectory } from '../coverage/result-directory.ts';
 import { ScriptProfiler } from './script-profiler.ts';
 
 /** Delay between a run and writing the profile. */
-const WRITE_AFTER_MS = 20;
+const WRITE_DELAY_MS = 20;
 
 /** Returns the profiler that all engines in this process share. It writes to the given directory. */
-export const profilerFor = sharedTool(writingProfiler);
+export const getSharedProfiler = sharePerDirectory(createWritingProfiler);
 
-function writingProfiler(directory: ResultDirectory): ScriptProfiler {
+function createWritingProfiler(directory: ResultDirectory): ScriptProfiler {
   let isPlanned = false;
   const write = (): void => {
     isPlanned = false;
@@ -21,7 +21,7 @@ function writingProfiler(directory: ResultDirectory): ScriptProfiler {
   const profiler = new ScriptProfiler(() => {
     if (isPlanned) return;
     isPlanned = true;
-    startTimeout(write, WRITE_AFTER_MS).unref();
+    realSetTimeout(write, WRITE_DELAY_MS).unref();
   });
   process.once('exit', write);
   return profiler;

@@ -9,22 +9,22 @@ import { Worker } from 'node:worker_threads';
  * sleep on.
  */
 const [POSITION, IS_RUNNING, PAUSE] = [0, 1, 2] as const;
-const CELLS = 3;
+const SHARED_CELL_COUNT = 3;
 /** Maximum number of position IDs. Any further positions are counted under the last ID. */
 const MAX_POSITIONS = 2 ** 16;
 /** Minimum sleep between samples. In practice the interval is about 0.1 ms. */
-const PAUSE_MS = 0.05;
+const SAMPLE_SLEEP_MS = 0.05;
 /** The worker exits after this many consecutive samples with no script running, which takes a few seconds. */
 const MAX_IDLE_SAMPLES = 20_000;
 /** How long to wait for the worker to start. */
-const START_MS = 5_000;
+const START_TIMEOUT_MS = 5_000;
 
 const WORKER_SOURCE = `
 const { cells, samples } = require('node:worker_threads').workerData;
 Atomics.store(cells, ${IS_RUNNING}, 1);
 Atomics.notify(cells, ${IS_RUNNING});
 for (let idle = 0; idle < ${MAX_IDLE_SAMPLES}; ) {
-  Atomics.wait(cells, ${PAUSE}, 0, ${PAUSE_MS});
+  Atomics.wait(cells, ${PAUSE}, 0, ${SAMPLE_SLEEP_MS});
   const place = Atomics.load(cells, ${POSITION});
   if (place === 0) idle++;
   else {
@@ -35,21 +35,21 @@ for (let idle = 0; idle < ${MAX_IDLE_SAMPLES}; ) {
 Atomics.store(cells, ${IS_RUNNING}, 0);
 `;
 
-function sharedNumbers(length: number): Int32Array {
+function createSharedInt32Array(length: number): Int32Array {
   return new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT));
 }
 
 export class Sampler {
   /** Shared memory. `cells[0]` is the ID of the script's current position. */
-  readonly cells = sharedNumbers(CELLS);
+  readonly cells = createSharedInt32Array(SHARED_CELL_COUNT);
   /** Number of samples for each position ID. */
-  readonly samples = sharedNumbers(MAX_POSITIONS);
+  readonly samples = createSharedInt32Array(MAX_POSITIONS);
 
   /** Starts the worker if it isn't running, and blocks until it is ready. */
   start(): void {
     if (this.cells[IS_RUNNING] !== 0) return;
     const { cells, samples } = this;
     new Worker(WORKER_SOURCE, { eval: true, workerData: { cells, samples }, env: {}, execArgv: [] }).unref();
-    Atomics.wait(cells, IS_RUNNING, 0, START_MS);
+    Atomics.wait(cells, IS_RUNNING, 0, START_TIMEOUT_MS);
   }
 }

@@ -1,9 +1,9 @@
 /** Measures which lines and commands scripts spend their time in. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { hrtime } from '../../../base/event-loop.ts';
-import type { Point, Probe } from '../../../vm/code/probe.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { OP, opOf, type Proto } from '../../../vm/code/proto.ts';
-import { type ScriptHost, withCall } from '../host.ts';
+import { type ScriptHost, withCallOverride } from '../host.ts';
 import { Sampler } from './sampler.ts';
 
 /** A line of a script, or a command that it calls. */
@@ -31,26 +31,29 @@ interface PositionWithSource extends ScriptPosition {
   readonly text: string;
 }
 
-const msOf = ([seconds, nanoseconds]: readonly [number, number]): number => seconds * 1e3 + nanoseconds / 1e6;
+const hrtimeToMs = ([seconds, nanoseconds]: readonly [number, number]): number =>
+  seconds * 1e3 + nanoseconds / 1e6;
 
 export class ScriptProfiler implements Probe {
   readonly #sampler = new Sampler();
   /** The script positions, indexed by their numeric ID. ID 0 means that no script is running. */
   readonly #positions: (PositionWithSource | undefined)[] = [undefined];
   readonly #positionIds = new Map<string, Map<string, number>>();
-  readonly #commands = new Map<string, number>();
+  readonly #commandPositionIds = new Map<string, number>();
   readonly #onRun: () => void;
-  #runs = 0;
-  #ms = 0;
+  #runCount = 0;
+  #totalMs = 0;
 
   /** @param onRun called after each run */
   constructor(onRun: () => void = () => undefined) {
     this.#onRun = onRun;
   }
 
-  before({ proto, pc, isBeginning, name }: Point): string {
+  before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
     const isBack = pc > 0 && opOf(proto.code[pc - 1] as number) === OP.CALL;
-    return isBeginning || isBack ? `${name(this.#sampler.cells)}[0]=${this.#positionIdOf(proto, pc)};` : '';
+    return startsLineOrBlock || isBack
+      ? `${bindValue(this.#sampler.cells)}[0]=${this.#positionIdOf(proto, pc)};`
+      : '';
   }
 
   #positionIdOf({ chunk: { text }, lineDefined: functionLine, lines }: Proto, pc: number): number {
@@ -65,11 +68,11 @@ export class ScriptProfiler implements Probe {
   }
 
   /** Wraps a host so that time spent in commands is attributed to them. */
-  around(host: ScriptHost): ScriptHost {
+  wrapHost(host: ScriptHost): ScriptHost {
     const { cells } = this.#sampler;
-    return withCall(host, (argv, resp, known) => {
+    return withCallOverride(host, (argv, resp, known) => {
       const line = cells[0] as number;
-      cells[0] = this.#commandAt(line, argv[0] as ByteString);
+      cells[0] = this.#commandPositionIdOf(line, argv[0] as ByteString);
       try {
         return host.call(argv, resp, known);
       } finally {
@@ -78,13 +81,13 @@ export class ScriptProfiler implements Probe {
     });
   }
 
-  #commandAt(line: number, name: ByteString): number {
+  #commandPositionIdOf(line: number, name: ByteString): number {
     const key = `${line}:${name}`;
-    let number = this.#commands.get(key);
+    let number = this.#commandPositionIds.get(key);
     if (number === undefined) {
       const place = this.#positions[line];
       number = place === undefined ? 0 : this.#positions.push({ ...place, command: name.toUpperCase() }) - 1;
-      this.#commands.set(key, number);
+      this.#commandPositionIds.set(key, number);
     }
     return number;
   }
@@ -97,21 +100,21 @@ export class ScriptProfiler implements Probe {
       return run();
     } finally {
       this.#sampler.cells[0] = 0;
-      this.#ms += msOf(hrtime(start));
+      this.#totalMs += hrtimeToMs(hrtime(start));
       this.#onRun();
     }
   }
 
   /** Counts a call of a script or a function. */
-  count(): void {
-    this.#runs++;
+  recordRun(): void {
+    this.#runCount++;
   }
 
   /** Discards all measurements. */
   reset(): void {
     this.#sampler.samples.fill(0);
-    this.#runs = 0;
-    this.#ms = 0;
+    this.#runCount = 0;
+    this.#totalMs = 0;
   }
 
   get profile(): ScriptProfile {
@@ -125,8 +128,8 @@ export class ScriptProfiler implements Probe {
       places.push({ ...others, samples });
     });
     return {
-      runs: this.#runs,
-      ms: this.#ms,
+      runs: this.#runCount,
+      ms: this.#totalMs,
       scripts: [...scripts].map(([text, places]) => ({
         source: Buffer.from(text, 'latin1').toString(),
         places,

@@ -12,12 +12,19 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { ScriptRunOptions } from '../../../base/script-call.ts';
-import { enterTables, first, LuaError, type LuaFunction, type LuaValue, Unwind } from '../../../vm/index.ts';
+import {
+  first,
+  LuaError,
+  type LuaFunction,
+  type LuaValue,
+  setValkeyTables,
+  Unwind,
+} from '../../../vm/index.ts';
 import { fromLua } from '../from-lua.ts';
 import type { RunState } from '../redis-library.ts';
-import { RunBudget, Stop, SWITCH_TO_RESUMABLE } from '../run-budget.ts';
+import { RunBudget, StopRequest, SWITCH_TO_RESUMABLE } from '../run-budget.ts';
 import type { Sandbox, VmOptions } from '../sandbox.ts';
-import { failureReply } from '../script-error.ts';
+import { buildFailureReply } from '../script-error.ts';
 import type { ReplyLog } from './reply-log.ts';
 import { SlicedRun } from './sliced-run.ts';
 
@@ -25,7 +32,7 @@ import { SlicedRun } from './sliced-run.ts';
  * The exception that restarts a run in resumable mode after a JS stack overflow. It is preallocated, because nothing
  * can be constructed once the stack has overflowed.
  */
-const STACK_FULL = new Unwind(SWITCH_TO_RESUMABLE);
+const STACK_OVERFLOW_UNWIND = new Unwind(SWITCH_TO_RESUMABLE);
 
 /** The script or function being run, for error messages. */
 export interface Callee {
@@ -43,7 +50,7 @@ export interface CallAdapter<Call> {
 
 export class LuaRunner<Call> {
   readonly #sandbox: Sandbox;
-  readonly #log: ReplyLog;
+  readonly #replyLog: ReplyLog;
   readonly #budget: RunBudget;
   readonly #adapter: CallAdapter<Call>;
   readonly #state: RunState;
@@ -58,7 +65,7 @@ export class LuaRunner<Call> {
     options: VmOptions = {},
   ) {
     this.#sandbox = sandbox;
-    this.#log = log;
+    this.#replyLog = log;
     this.#adapter = form;
     this.#state = state;
     this.#onEnd = options.onEnd;
@@ -69,8 +76,8 @@ export class LuaRunner<Call> {
       () => log.expectLongRun(),
       options,
     );
-    log.tank = sandbox.vm;
-    sandbox.vm.onOverflow = () => (log.canReplay ? STACK_FULL : undefined);
+    log.fuelCounter = sandbox.vm;
+    sandbox.vm.onOverflow = () => (log.canReplay ? STACK_OVERFLOW_UNWIND : undefined);
   }
 
   /**
@@ -78,11 +85,11 @@ export class LuaRunner<Call> {
    * allow pausing.
    */
   run(body: LuaFunction, call: Call, terms: ScriptRunOptions): Reply | SlicedRun {
-    const outer = enterTables(this.#isValkey);
+    const outer = setValkeyTables(this.#isValkey);
     try {
       return this.#runOrRestart(body, call, terms);
     } finally {
-      enterTables(outer);
+      setValkeyTables(outer);
     }
   }
 
@@ -90,45 +97,45 @@ export class LuaRunner<Call> {
     try {
       const args = this.#adapter.prepare(call);
       this.#budget.begin(terms);
-      this.#log.begin(terms.maySuspend ? 'all' : 'short');
-      this.#sandbox.mark();
+      this.#replyLog.begin(terms.maySuspend ? 'all' : 'short');
+      this.#sandbox.saveCheckpoint();
       const result = this.#runPlain(body, args);
-      this.#log.forget();
-      return this.#success(result);
+      this.#replyLog.discardReplies();
+      return this.#toSuccessReply(result);
     } catch (thrown) {
       if (thrown instanceof Unwind && thrown.reason === SWITCH_TO_RESUMABLE)
         return this.#restart(body, call, terms);
-      this.#log.forget();
-      return this.#failure(call, thrown);
+      this.#replyLog.discardReplies();
+      return this.#toErrorReply(call, thrown);
     }
   }
 
   /** Runs a function that may keep state between calls, and so can't be restarted. */
   runStateful(body: LuaFunction, call: Call, terms: ScriptRunOptions): Reply | SlicedRun {
-    const outer = enterTables(this.#isValkey);
+    const outer = setValkeyTables(this.#isValkey);
     try {
       const args = this.#adapter.prepare(call);
       this.#budget.begin(terms);
-      this.#log.begin('none');
-      if (!terms.maySuspend) return this.#success(this.#runPlain(body, args));
+      this.#replyLog.begin('none');
+      if (!terms.maySuspend) return this.#toSuccessReply(this.#runPlain(body, args));
       const run = this.#makeResumable(body, call, args);
       const reply = run.step();
       return reply === undefined ? run : reply;
     } catch (thrown) {
-      return this.#failure(call, thrown);
+      return this.#toErrorReply(call, thrown);
     } finally {
-      enterTables(outer);
+      setValkeyTables(outer);
     }
   }
 
   #restart(body: LuaFunction, call: Call, { maySuspend }: ScriptRunOptions): Reply | SlicedRun {
-    this.#log.replay();
-    this.#sandbox.rewind();
+    this.#replyLog.startReplay();
+    this.#sandbox.restoreCheckpoint();
     try {
       const run = this.#makeResumable(body, call, this.#adapter.prepare(call));
       return maySuspend ? run : (run.step() as Reply);
     } catch (thrown) {
-      return this.#failure(call, thrown);
+      return this.#toErrorReply(call, thrown);
     }
   }
 
@@ -137,34 +144,34 @@ export class LuaRunner<Call> {
   }
 
   #makeResumable(body: LuaFunction, call: Call, args: readonly LuaValue[]): SlicedRun {
-    this.#budget.beginSlices();
+    this.#budget.enterSlicedMode();
     return new SlicedRun(this.#sandbox.vm.begin(body, ...args), this.#budget, {
-      fromResult: (result) => this.#success(result),
-      fromError: (thrown) => this.#failure(call, thrown),
+      fromResult: (result) => this.#toSuccessReply(result),
+      fromError: (thrown) => this.#toErrorReply(call, thrown),
       isValkey: this.#isValkey,
     });
   }
 
-  #success(result: LuaValue): Reply {
+  #toSuccessReply(result: LuaValue): Reply {
     this.#onEnd?.(result);
     return fromLua(result, this.#state.resp);
   }
 
   /** Converts a failed run's exception to an error reply. Rethrows anything that isn't a script error. */
-  #failure(call: Call, thrown: unknown): Reply {
-    const error = stopError(thrown) ?? thrown;
+  #toErrorReply(call: Call, thrown: unknown): Reply {
+    const error = stopToLuaError(thrown) ?? thrown;
     if (!(error instanceof LuaError)) throw error;
     this.#onEnd?.(error, error !== thrown);
-    return failureReply(this.#sandbox.vm, error, {
+    return buildFailureReply(this.#sandbox.vm, error, {
       ...this.#adapter.calleeOf(call),
-      compat: this.#log.compat,
+      compat: this.#replyLog.compat,
     });
   }
 }
 
 /** Converts the `Unwind` of a terminated script to a Lua error. Returns undefined for any other exception. */
-export function stopError(thrown: unknown): LuaError | undefined {
-  if (!(thrown instanceof Unwind) || !(thrown.reason instanceof Stop)) return undefined;
+export function stopToLuaError(thrown: unknown): LuaError | undefined {
+  if (!(thrown instanceof Unwind) || !(thrown.reason instanceof StopRequest)) return undefined;
   const error = new LuaError(thrown.reason.message);
   error.position = thrown.position;
   return error;

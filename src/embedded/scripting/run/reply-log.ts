@@ -17,7 +17,7 @@ const MAX_REUSED_LENGTH = 1024;
 
 /**
  * Before a command runs, check the free JS stack space if there have been this many Lua calls since the last check.
- * Even if those calls are all nested, at 400 bytes each, they leave 12 KiB of `STACK_ROOM` for the command.
+ * Even if those calls are all nested, at 400 bytes each, they leave 12 KiB of `MIN_FREE_STACK_BYTES` for the command.
  */
 const CALLS_PER_STACK_CHECK = 128;
 
@@ -25,15 +25,15 @@ const CALLS_PER_STACK_CHECK = 128;
  * In the 'short' recording mode, replies are recorded until commands have used this much fuel: about 1,000 commands or
  * 256 KiB of replies.
  */
-const SHORT_FUEL = 17_000;
+const SHORT_RECORDING_FUEL = 17_000;
 
-interface FuelTank {
+interface FuelCounter {
   fuel: number;
 }
 
 /**
  * Which replies to record. 'all' is for a run that may restart at any time. 'short' is for a run that only restarts on
- * a JS stack overflow, and stops recording after `SHORT_FUEL`.
+ * a JS stack overflow, and stops recording after `SHORT_RECORDING_FUEL`.
  */
 export type RecordingMode = 'none' | 'all' | 'short';
 
@@ -44,19 +44,19 @@ export class ReplyLog implements ScriptHost {
   /**
    * The fuel counter that commands are charged to. The VM notices that it is empty at the next call or loop iteration.
    */
-  tank: FuelTank = { fuel: 0 };
+  fuelCounter: FuelCounter = { fuel: 0 };
   #isRecording = false;
   /** The amount of fuel that commands may still use before their replies are no longer recorded. */
   #recordingFuelLeft = 0;
   /** The next check for free JS stack space happens when `tank.fuel` drops below this value. */
-  #nextStackCheckAt = 0;
+  #nextStackCheckFuel = 0;
   /** The recorded replies and their count. The array is reused for the next run. */
   #replies: Reply[] = [];
-  #count = 0;
+  #replyCount = 0;
   /** The replies to replay after a restart, the index of the next one, and the number of `redis.log` calls to skip. */
   #toReplay: readonly Reply[] = NO_REPLIES;
-  #next = 0;
-  #logged = 0;
+  #replayIndex = 0;
+  #logCount = 0;
 
   constructor(host: ScriptHost) {
     this.#host = host;
@@ -68,10 +68,10 @@ export class ReplyLog implements ScriptHost {
 
   begin(mode: RecordingMode): void {
     this.#isRecording = mode !== 'none';
-    this.#recordingFuelLeft = mode === 'short' ? SHORT_FUEL : Number.MAX_SAFE_INTEGER;
-    this.#nextStackCheckAt = this.tank.fuel - CALLS_PER_STACK_CHECK;
+    this.#recordingFuelLeft = mode === 'short' ? SHORT_RECORDING_FUEL : Number.MAX_SAFE_INTEGER;
+    this.#nextStackCheckFuel = this.fuelCounter.fuel - CALLS_PER_STACK_CHECK;
     this.#toReplay = NO_REPLIES;
-    this.#logged = 0;
+    this.#logCount = 0;
   }
 
   /** Whether all replies have been recorded, so that the run can be restarted. */
@@ -85,56 +85,56 @@ export class ReplyLog implements ScriptHost {
    * short script only reads the clock if a command needs it.
    */
   expectLongRun(): void {
-    this.#nextStackCheckAt = Number.POSITIVE_INFINITY;
+    this.#nextStackCheckFuel = Number.POSITIVE_INFINITY;
     this.freezeTime();
   }
 
   /** Discards the recorded replies at the end of a run. */
-  forget(): void {
-    if (this.#count > MAX_REUSED_LENGTH) this.#replies = [];
-    else for (let i = 0; i < this.#count; i++) this.#replies[i] = null;
-    this.#count = 0;
+  discardReplies(): void {
+    if (this.#replyCount > MAX_REUSED_LENGTH) this.#replies = [];
+    else for (let i = 0; i < this.#replyCount; i++) this.#replies[i] = null;
+    this.#replyCount = 0;
   }
 
   /** Prepares for a restart: the first commands get the recorded replies, and later ones are executed. */
-  replay(): void {
+  startReplay(): void {
     this.#isRecording = false;
-    this.#nextStackCheckAt = Number.NEGATIVE_INFINITY;
-    this.#toReplay = this.#replies.slice(0, this.#count);
-    this.#next = 0;
-    this.forget();
+    this.#nextStackCheckFuel = Number.NEGATIVE_INFINITY;
+    this.#toReplay = this.#replies.slice(0, this.#replyCount);
+    this.#replayIndex = 0;
+    this.discardReplies();
   }
 
-  commandNamed(name: ByteString): HostCommand | undefined {
-    return this.#host.commandNamed(name);
+  findCommand(name: ByteString): HostCommand | undefined {
+    return this.#host.findCommand(name);
   }
 
   call(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): Reply {
     if (this.#toReplay !== NO_REPLIES) return this.#replayCall(argv, resp);
-    if (this.tank.fuel < this.#nextStackCheckAt) this.#checkStack();
+    if (this.fuelCounter.fuel < this.#nextStackCheckFuel) this.#checkStack();
     const reply = this.#host.call(argv, resp, known);
     const fuel = COMMAND_FUEL + (typeof reply === 'string' ? reply.length >> 4 : fuelCostOf(reply));
     if (this.#isRecording) this.#record(reply, fuel);
-    this.tank.fuel -= fuel;
-    this.#nextStackCheckAt -= fuel;
+    this.fuelCounter.fuel -= fuel;
+    this.#nextStackCheckFuel -= fuel;
     return reply;
   }
 
   #checkStack(): void {
     checkStackRoom();
-    this.#nextStackCheckAt = this.tank.fuel - CALLS_PER_STACK_CHECK;
+    this.#nextStackCheckFuel = this.fuelCounter.fuel - CALLS_PER_STACK_CHECK;
   }
 
   #record(reply: Reply, fuel: number): void {
-    this.#replies[this.#count++] = reply;
+    this.#replies[this.#replyCount++] = reply;
     this.#recordingFuelLeft -= fuel;
     if (this.#recordingFuelLeft >= 0) return;
-    this.forget();
+    this.discardReplies();
     this.#isRecording = false;
   }
 
-  mayCall(argv: readonly ByteString[]): ReturnType<ScriptHost['mayCall']> {
-    return this.#host.mayCall(argv);
+  checkAcl(argv: readonly ByteString[]): ReturnType<ScriptHost['checkAcl']> {
+    return this.#host.checkAcl(argv);
   }
 
   setReplication(flags: number): void {
@@ -142,9 +142,9 @@ export class ReplyLog implements ScriptHost {
   }
 
   log(level: number, message: ByteString): void {
-    if (this.#isRecording) this.#logged++;
-    else if (this.#logged > 0) {
-      this.#logged--;
+    if (this.#isRecording) this.#logCount++;
+    else if (this.#logCount > 0) {
+      this.#logCount--;
       return;
     }
     this.#host.log(level, message);
@@ -156,7 +156,7 @@ export class ReplyLog implements ScriptHost {
 
   /** The time for `os.clock`. It is recorded too, so that a restarted run sees the same values. */
   clockMs(): number {
-    if (this.#next < this.#toReplay.length) return this.#toReplay[this.#next++] as number;
+    if (this.#replayIndex < this.#toReplay.length) return this.#toReplay[this.#replayIndex++] as number;
     const ms = this.#host.monotonicMs();
     if (this.#isRecording) this.#record(ms, COMMAND_FUEL);
     return ms;
@@ -171,12 +171,12 @@ export class ReplyLog implements ScriptHost {
   }
 
   #replayCall(argv: readonly ByteString[], resp: 2 | 3): Reply {
-    if (this.#next === this.#toReplay.length) {
+    if (this.#replayIndex === this.#toReplay.length) {
       this.#toReplay = NO_REPLIES;
       return this.call(argv, resp);
     }
-    const reply = this.#toReplay[this.#next++] as Reply;
-    this.tank.fuel -= COMMAND_FUEL + fuelCostOf(reply);
+    const reply = this.#toReplay[this.#replayIndex++] as Reply;
+    this.fuelCounter.fuel -= COMMAND_FUEL + fuelCostOf(reply);
     return reply;
   }
 }

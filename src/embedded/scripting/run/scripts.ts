@@ -4,39 +4,39 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { noScript, oneLine } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
-import { LuaError, type LuaVm, NONE, withTables } from '../../../vm/index.ts';
+import { LuaError, type LuaVm, NONE, withValkeyTables } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import { clusterPolicyOf, oomPolicyOf } from '../flag.ts';
 import type { ScriptHost } from '../host.ts';
-import { type RunState, redisLibrary, SCRIPT_MEMBERS, sha1Hex } from '../redis-library.ts';
+import { type RunState, redisLibrary, SCRIPT_ONLY_MEMBERS, sha1Hex } from '../redis-library.ts';
 import { makeSandbox, type Sandbox, type VmOptions } from '../sandbox.ts';
 import { type Script, ScriptCache, type UsedGlobals } from '../script-cache.ts';
 import { parseShebang } from '../shebang.ts';
-import { argTable, keyTable } from '../to-lua.ts';
+import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import { type Callee, LuaRunner } from './lua-runner.ts';
 import { ReplyLog } from './reply-log.ts';
 import type { SlicedRun } from './sliced-run.ts';
 
 /** Chunk name of scripts, which appears in error messages. */
-const CHUNK = '@user_script';
+const SCRIPT_CHUNK = '@user_script';
 
 interface ScriptCall {
   readonly script: Script;
-  readonly words: ScriptArguments;
+  readonly args: ScriptArguments;
 }
 
 /** The sandboxed VM and its runner. */
-interface Machine extends Sandbox {
+interface ScriptVm extends Sandbox {
   readonly runner: LuaRunner<ScriptCall>;
 }
 
-export class Scripts {
+export class ScriptRegistry {
   /** The generator behind `math.random`. As in redis-server, functions share it and SCRIPT FLUSH doesn't reset it. */
   readonly random = new Random();
   readonly #host: ScriptHost;
   readonly #options: VmOptions;
   readonly #state: RunState = { resp: 2 };
-  #machine: Machine | undefined;
+  #scriptVm: ScriptVm | undefined;
   readonly #cache: ScriptCache;
 
   /** @param keptEvalScripts maximum number of cached scripts that were sent with EVAL but not SCRIPT LOAD */
@@ -50,14 +50,14 @@ export class Scripts {
    * Returns the cached script for this source, compiling it if necessary.
    * @throws ErrorReply if it doesn't compile
    */
-  fromSource(source: ByteString): Script {
-    return this.#cache.fromSource(source) ?? this.#withTables(() => this.#compile(source));
+  getOrCompile(source: ByteString): Script {
+    return this.#cache.fromSource(source) ?? this.#withProductTables(() => this.#compile(source));
   }
 
-  /** Like `fromSource`, but the script is never evicted (SCRIPT LOAD). */
+  /** Like `getOrCompile`, but the script is never evicted (SCRIPT LOAD). */
   load(source: ByteString): Script {
-    const script = this.fromSource(source);
-    this.#cache.keep(script);
+    const script = this.getOrCompile(source);
+    this.#cache.pin(script);
     return script;
   }
 
@@ -79,22 +79,22 @@ export class Scripts {
    * Runs a script and returns its reply or error. Returns a `SlicedRun` instead if the script is slow and `terms` allow
    * pausing.
    */
-  run(script: Script, words: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
-    return this.#getMachine().runner.run(script.body, { script, words }, terms);
+  run(script: Script, args: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
+    return this.#getScriptVm().runner.run(script.body, { script, args }, terms);
   }
 
   /** Removes all scripts, and the state that they have left in the VM. */
   flush(): void {
     this.#cache.clear();
-    this.#machine = undefined;
+    this.#scriptVm = undefined;
   }
 
   /**
    * Empties the script cache as far as clients can tell. Unlike `flush`, this keeps the VM and the compiled code, so a
    * script that is sent again isn't recompiled.
    */
-  rest(): void {
-    this.#cache.rest();
+  hideAll(): void {
+    this.#cache.hideAll();
   }
 
   /** The cached sources by SHA1, in load order. */
@@ -103,7 +103,7 @@ export class Scripts {
   }
 
   /** The number of cached scripts, their total size, and the number of evictions. */
-  get usage(): { readonly count: number; readonly sourceBytes: number; readonly evicted: number } {
+  get usage(): { readonly count: number; readonly sourceBytes: number; readonly evictedCount: number } {
     return this.#cache;
   }
 
@@ -113,7 +113,7 @@ export class Scripts {
     const head = parseShebang(source, { product, joinsQuotedWords, acceptsKeyLocking });
     const { body, strings } = this.#compileBody(head.body);
     const isReadonly = head.flags.has('no-writes');
-    const mayWrite = !head.isCompat && !isReadonly;
+    const mayWrite = !head.lacksShebang && !isReadonly;
     let sha: ByteString | undefined;
     const script: Script = {
       sha: () => (sha ??= sha1Hex(source)),
@@ -121,51 +121,51 @@ export class Scripts {
       body,
       isReadonly,
       mayWrite,
-      whenShortOfMemory: head.isCompat ? 'judge' : oomPolicyOf(head.flags),
+      oomPolicy: head.lacksShebang ? 'judge' : oomPolicyOf(head.flags),
       locksKeys: head.flags.has('allow-key-locking'),
       allowsStale: head.flags.has('allow-stale'),
-      inCluster: head.isCompat ? 'any slots' : clusterPolicyOf(head.flags),
-      mentions: usedGlobalsOf(strings),
+      clusterPolicy: head.lacksShebang ? 'any slots' : clusterPolicyOf(head.flags),
+      usedGlobals: usedGlobalsOf(strings),
     };
     this.#cache.add(script);
     return script;
   }
 
-  #compileBody(body: ByteString): ReturnType<LuaVm['read']> {
+  #compileBody(body: ByteString): ReturnType<LuaVm['compileLazily']> {
     try {
-      return this.#getMachine().vm.read(body, CHUNK, this.#options.compileCache);
+      return this.#getScriptVm().vm.compileLazily(body, SCRIPT_CHUNK, this.#options.compileCache);
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
       throw new ErrorReply(oneLine(`ERR Error compiling script (new function): ${error.message}`));
     }
   }
 
-  #getMachine(): Machine {
-    this.#machine ??= this.#withTables(() => this.#createMachine());
-    return this.#machine;
+  #getScriptVm(): ScriptVm {
+    this.#scriptVm ??= this.#withProductTables(() => this.#createScriptVm());
+    return this.#scriptVm;
   }
 
-  #withTables<Result>(action: () => Result): Result {
-    return withTables(this.#host.compat.product === 'valkey', action);
+  #withProductTables<Result>(action: () => Result): Result {
+    return withValkeyTables(this.#host.compat.product === 'valkey', action);
   }
 
-  #createMachine(): Machine {
+  #createScriptVm(): ScriptVm {
     const log = new ReplyLog(this.#host);
     const sandbox = makeSandbox({
       compat: this.#host.compat,
       clockMs: () => log.clockMs(),
-      redis: { ...redisLibrary(log, this.#state), ...SCRIPT_MEMBERS },
+      redis: { ...redisLibrary(log, this.#state), ...SCRIPT_ONLY_MEMBERS },
       random: this.random,
       showsErrorHandler: true,
     });
     const setKeys = sandbox.vm.globalSetter(bytes('KEYS'));
     const setArgv = sandbox.vm.globalSetter(bytes('ARGV'));
-    sandbox.vm.fixGlobals();
+    sandbox.vm.freezeGlobals();
     this.#options.onVm?.(sandbox.vm);
-    const prepare = ({ script, words }: ScriptCall): typeof NONE => {
+    const prepare = ({ script, args }: ScriptCall): typeof NONE => {
       this.#state.resp = 2;
-      if (script.mentions.keys) setKeys(keyTable(words));
-      if (script.mentions.args) setArgv(argTable(words));
+      if (script.usedGlobals.keys) setKeys(buildKeysTable(args));
+      if (script.usedGlobals.args) setArgv(buildArgvTable(args));
       return NONE;
     };
     const calleeOf = ({ script }: ScriptCall): Callee => ({ name: script.sha(), body: script.body });

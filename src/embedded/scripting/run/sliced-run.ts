@@ -3,8 +3,8 @@
  * work in between. Nothing else may use its VM until it finishes.
  */
 import type { Reply } from '../../../base/reply.ts';
-import { enterTables, type LuaRun, type LuaValue } from '../../../vm/index.ts';
-import { type RunBudget, Stop } from '../run-budget.ts';
+import { type LuaRun, type LuaValue, setValkeyTables } from '../../../vm/index.ts';
+import { type RunBudget, StopRequest } from '../run-budget.ts';
 
 /** Converts a run's result or error to a reply. */
 export interface ReplyMaker {
@@ -18,34 +18,34 @@ export interface ReplyMaker {
 export class SlicedRun {
   readonly #run: LuaRun;
   readonly #budget: RunBudget;
-  readonly #replies: ReplyMaker;
+  readonly #replyMaker: ReplyMaker;
   /** Start time on the host's clock. */
   readonly startedMs: number;
 
   constructor(run: LuaRun, budget: RunBudget, replies: ReplyMaker) {
     this.#run = run;
     this.#budget = budget;
-    this.#replies = replies;
+    this.#replyMaker = replies;
     this.startedMs = budget.startedMs;
   }
 
   /** Runs one slice. Returns the reply, or undefined if the script hasn't finished. */
   step(): Reply | undefined {
     this.#budget.beginSlice();
-    const outer = enterTables(this.#replies.isValkey);
+    const outer = setValkeyTables(this.#replyMaker.isValkey);
     try {
       const results = this.#run.step();
-      return results === undefined ? undefined : this.#replies.fromResult(results[0]);
+      return results === undefined ? undefined : this.#replyMaker.fromResult(results[0]);
     } catch (thrown) {
-      return this.#replies.fromError(thrown);
+      return this.#replyMaker.fromError(thrown);
     } finally {
-      enterTables(outer);
+      setValkeyTables(outer);
       this.#budget.endSlice();
     }
   }
 
   /** Makes the next `step` terminate the script with this error, which the script can't catch. */
   stop(message: string): void {
-    this.#run.end(new Stop(message));
+    this.#run.end(new StopRequest(message));
   }
 }

@@ -5,7 +5,7 @@
 import type { WatchedServer } from './watched-server.ts';
 
 /** Returns the best candidate, or undefined if no replica is eligible. */
-export function bestReplica(replicas: readonly WatchedServer[]): WatchedServer | undefined {
+export function selectBestReplica(replicas: readonly WatchedServer[]): WatchedServer | undefined {
   return replicas
     .filter(({ priority, role }) => priority > 0 && role === 'replica')
     .sort((a, b) => a.priority - b.priority || b.offset - a.offset || (a.runId < b.runId ? -1 : 1))[0];

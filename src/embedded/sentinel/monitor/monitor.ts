@@ -4,8 +4,8 @@
  * Redis, but sentinels call each other directly instead of using sockets.
  */
 import type { World } from '../../../base/world.ts';
-import { type Endpoint, type Network, nameOf } from '../network.ts';
-import { bestReplica } from './best-replica.ts';
+import { type Endpoint, formatAddress, type Network } from '../network.ts';
+import { selectBestReplica } from './best-replica.ts';
 import type { MasterConfig, WatchedServer } from './watched-server.ts';
 
 export interface MonitorSettings {
@@ -24,7 +24,7 @@ export interface MonitorSettings {
 }
 
 /** The state that all sentinels of a group share. */
-export interface MonitorParts {
+export interface SharedMonitorState {
   /** The initial settings. SENTINEL SET changes only one sentinel's copy. */
   readonly settings: MonitorSettings;
   readonly network: Network;
@@ -46,23 +46,23 @@ export class Monitor {
   /** Whether a quorum of sentinels agrees that the master is down (ODOWN). */
   isObjectivelyDown = false;
   vote = { epoch: 0, leader: '' };
-  readonly parts: MonitorParts;
+  readonly parts: SharedMonitorState;
   settings: MonitorSettings;
   /** False after SENTINEL REMOVE. The sentinel then monitors no master and doesn't vote. */
   isWatching = true;
   readonly #self: Endpoint;
   readonly #world: World;
   readonly #publish: (channel: string, message: string) => void;
-  readonly #seenAtMs = new Map<Endpoint, number>();
-  readonly #down = new Set<Endpoint>();
-  #nextTryAtMs = 0;
+  readonly #lastSeenAtMs = new Map<Endpoint, number>();
+  readonly #downEndpoints = new Set<Endpoint>();
+  #nextFailoverAtMs = 0;
 
   constructor(
     id: string,
     self: Endpoint,
     options: {
       readonly world: World;
-      readonly parts: MonitorParts;
+      readonly parts: SharedMonitorState;
       readonly config: MasterConfig;
       readonly publish: (channel: string, message: string) => void;
     },
@@ -91,12 +91,12 @@ export class Monitor {
 
   /** Whether an endpoint has been unreachable for at least `downAfterMs` (SDOWN). */
   isDown(endpoint: Endpoint): boolean {
-    return this.#down.has(endpoint);
+    return this.#downEndpoints.has(endpoint);
   }
 
   /** Returns when an endpoint was last reachable, in milliseconds since the epoch. */
   seenAtMs(endpoint: Endpoint): number {
-    return this.#seenAtMs.get(endpoint) ?? 0;
+    return this.#lastSeenAtMs.get(endpoint) ?? 0;
   }
 
   nowMs(): number {
@@ -110,26 +110,26 @@ export class Monitor {
     this.#checkReachability(nowMs);
     this.#exchangeConfig();
     this.#checkObjectivelyDown();
-    if (this.isObjectivelyDown && nowMs >= this.#nextTryAtMs) this.#tryFailover(nowMs);
+    if (this.isObjectivelyDown && nowMs >= this.#nextFailoverAtMs) this.#tryFailover(nowMs);
     this.#correctRoles();
   }
 
   /** Implements SENTINEL SET. `words` is the option and its value, for the `+set` event. */
   change(settings: Partial<MonitorSettings>, words: string): void {
     this.settings = { ...this.settings, ...settings };
-    this.#publish('+set', `${this.#describe(this.master)} ${words}`);
+    this.#publish('+set', `${this.#formatEndpoint(this.master)} ${words}`);
   }
 
   /** Implements SENTINEL MONITOR: starts monitoring the group under this name. */
   watch(name: string, quorum: number): void {
     this.settings = { ...this.parts.settings, name, quorum };
     this.isWatching = true;
-    this.#publish('+monitor', `${this.#describe(this.master)} quorum ${quorum}`);
+    this.#publish('+monitor', `${this.#formatEndpoint(this.master)} quorum ${quorum}`);
   }
 
   /** Implements SENTINEL REMOVE: stops monitoring the master. */
   unwatch(): void {
-    this.#publish('-monitor', this.#describe(this.master));
+    this.#publish('-monitor', this.#formatEndpoint(this.master));
     this.#resetState();
     this.isWatching = false;
   }
@@ -139,22 +139,22 @@ export class Monitor {
    */
   reset(): void {
     this.#resetState();
-    this.#publish('+reset-master', this.#describe(this.master));
+    this.#publish('+reset-master', this.#formatEndpoint(this.master));
   }
 
   #resetState(): void {
-    this.#seenAtMs.clear();
-    this.#down.clear();
+    this.#lastSeenAtMs.clear();
+    this.#downEndpoints.clear();
     this.isObjectivelyDown = false;
-    this.#nextTryAtMs = 0;
+    this.#nextFailoverAtMs = 0;
   }
 
   /** Forces a failover without asking the other sentinels. Returns false if no replica is eligible. */
   failOver(loseLastMs = 0): boolean {
-    const best = bestReplica(this.#reachableReplicas());
+    const best = selectBestReplica(this.#reachableReplicas());
     if (best === undefined) return false;
     this.#beginEpoch();
-    this.#switchTo(best, loseLastMs);
+    this.#switchMaster(best, loseLastMs);
     return true;
   }
 
@@ -167,7 +167,7 @@ export class Monitor {
     this.epoch = Math.max(this.epoch, epoch);
     if (epoch > this.vote.epoch) {
       this.vote = { epoch, leader: candidate };
-      this.#nextTryAtMs = this.nowMs() + 2 * this.settings.failoverTimeoutMs;
+      this.#nextFailoverAtMs = this.nowMs() + 2 * this.settings.failoverTimeoutMs;
       this.#publish('+vote-for-leader', `${candidate} ${epoch}`);
     }
     return this.vote.epoch === epoch ? this.vote.leader : '';
@@ -185,14 +185,14 @@ export class Monitor {
     const { settings } = this;
     const { servers, network } = this.parts;
     for (const endpoint of [...servers, ...this.peers]) {
-      const isLost = endpoint === this.master && this.#successor !== undefined;
-      if (!this.#seenAtMs.has(endpoint) || (!isLost && network.connects(this.#self, endpoint)))
-        this.#seenAtMs.set(endpoint, nowMs);
+      const isLost = endpoint === this.master && this.#manuallyPromotedMaster !== undefined;
+      if (!this.#lastSeenAtMs.has(endpoint) || (!isLost && network.connects(this.#self, endpoint)))
+        this.#lastSeenAtMs.set(endpoint, nowMs);
       const isDown = nowMs - this.seenAtMs(endpoint) >= settings.downAfterMs;
-      if (isDown === this.#down.has(endpoint)) continue;
-      if (isDown) this.#down.add(endpoint);
-      else this.#down.delete(endpoint);
-      this.#publish(isDown ? '+sdown' : '-sdown', this.#describe(endpoint));
+      if (isDown === this.#downEndpoints.has(endpoint)) continue;
+      if (isDown) this.#downEndpoints.add(endpoint);
+      else this.#downEndpoints.delete(endpoint);
+      this.#publish(isDown ? '+sdown' : '-sdown', this.#formatEndpoint(endpoint));
     }
   }
 
@@ -200,7 +200,7 @@ export class Monitor {
    * Detects a manual switch of roles with FAILOVER or REPLICAOF, and returns the new master. That is the former replica
    * from which the old master now replicates. Returns undefined if there was no such switch.
    */
-  get #successor(): WatchedServer | undefined {
+  get #manuallyPromotedMaster(): WatchedServer | undefined {
     const { master } = this;
     if (master.role === 'master' || master.master === undefined) return undefined;
     return this.#reachableReplicas().find((server) => server === master.master && server.role === 'master');
@@ -213,7 +213,7 @@ export class Monitor {
   #exchangeConfig(): void {
     for (const server of this.#reachableServers()) {
       const { hello } = server;
-      if (hello !== undefined && hello.epoch > this.config.epoch) this.#adopt(hello);
+      if (hello !== undefined && hello.epoch > this.config.epoch) this.#adoptConfig(hello);
       if (hello === undefined || hello.epoch < this.config.epoch) server.hello = this.config;
     }
   }
@@ -227,14 +227,14 @@ export class Monitor {
     if (isDown === this.isObjectivelyDown) return;
     this.isObjectivelyDown = isDown;
     const count = isDown ? ` #quorum ${agreeing.length + 1}/${settings.quorum}` : '';
-    this.#publish(isDown ? '+odown' : '-odown', `${this.#describe(this.master)}${count}`);
+    this.#publish(isDown ? '+odown' : '-odown', `${this.#formatEndpoint(this.master)}${count}`);
   }
 
   #tryFailover(nowMs: number): void {
-    this.#nextTryAtMs = nowMs + 2 * this.settings.failoverTimeoutMs;
+    this.#nextFailoverAtMs = nowMs + 2 * this.settings.failoverTimeoutMs;
     this.#beginEpoch();
     const { epoch } = this;
-    const master = this.#describe(this.master);
+    const master = this.#formatEndpoint(this.master);
     this.#publish('+try-failover', master);
     this.vote = { epoch, leader: this.id };
     this.#publish('+vote-for-leader', `${this.id} ${epoch}`);
@@ -244,9 +244,9 @@ export class Monitor {
       return;
     }
     this.#publish('+elected-leader', master);
-    const best = this.#successor ?? bestReplica(this.#reachableReplicas());
+    const best = this.#manuallyPromotedMaster ?? selectBestReplica(this.#reachableReplicas());
     if (best === undefined) this.#publish('-failover-abort-no-good-slave', master);
-    else this.#switchTo(best);
+    else this.#switchMaster(best);
   }
 
   #beginEpoch(): void {
@@ -255,17 +255,17 @@ export class Monitor {
   }
 
   /** Promotes a replica and points the other servers at it. Clients are notified only after that. */
-  #switchTo(next: WatchedServer, loseLastMs = 0): void {
-    this.#publish('+selected-slave', this.#describe(next));
+  #switchMaster(next: WatchedServer, loseLastMs = 0): void {
+    this.#publish('+selected-slave', this.#formatEndpoint(next));
     next.lead(loseLastMs);
-    this.#publish('+promoted-slave', this.#describe(next));
+    this.#publish('+promoted-slave', this.#formatEndpoint(next));
     for (const server of this.#reachableServers()) if (server !== next) server.follow(next);
-    this.#publish('+failover-end', this.#describe(this.master));
-    this.#adopt({ master: next, epoch: this.epoch });
+    this.#publish('+failover-end', this.#formatEndpoint(this.master));
+    this.#adoptConfig({ master: next, epoch: this.epoch });
     this.#exchangeConfig();
   }
 
-  #adopt(config: MasterConfig): void {
+  #adoptConfig(config: MasterConfig): void {
     const old = this.master;
     this.epoch = Math.max(this.epoch, config.epoch);
     this.config = config;
@@ -274,7 +274,7 @@ export class Monitor {
     const { master } = config;
     if (master !== old)
       this.#publish('+switch-master', `${name} ${old.host} ${old.port} ${master.host} ${master.port}`);
-    for (const replica of this.replicas) this.#publish('+slave', this.#describe(replica));
+    for (const replica of this.replicas) this.#publish('+slave', this.#formatEndpoint(replica));
   }
 
   /** Reconfigures servers that missed a failover, and so still act as master or replicate the old master. */
@@ -285,7 +285,7 @@ export class Monitor {
       if (replica.role === 'replica' && replica.master === master) continue;
       const isAstray = replica.role === 'master';
       replica.follow(master);
-      this.#publish(isAstray ? '+convert-to-slave' : '+fix-slave-config', this.#describe(replica));
+      this.#publish(isAstray ? '+convert-to-slave' : '+fix-slave-config', this.#formatEndpoint(replica));
     }
   }
 
@@ -305,13 +305,13 @@ export class Monitor {
    * Formats an endpoint for Sentinel events: its type, name and address. For a replica or a sentinel, the master's name
    * and address follow.
    */
-  #describe(endpoint: Endpoint): string {
+  #formatEndpoint(endpoint: Endpoint): string {
     const { name } = this.settings;
     const { master } = this;
     const place = `${endpoint.host} ${endpoint.port}`;
     if (endpoint === master) return `master ${name} ${place}`;
     const peer = this.peers.find((each) => each === endpoint);
-    const own = peer === undefined ? `slave ${nameOf(endpoint)}` : `sentinel ${peer.monitor.id}`;
+    const own = peer === undefined ? `slave ${formatAddress(endpoint)}` : `sentinel ${peer.monitor.id}`;
     return `${own} ${place} @ ${name} ${master.host} ${master.port}`;
   }
 }

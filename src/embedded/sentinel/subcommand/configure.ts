@@ -9,35 +9,35 @@ import { integerArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Monitor, MonitorSettings } from '../monitor/monitor.ts';
-import { nameOf } from '../network.ts';
-import { NO_SUCH_MASTER, row } from './row.ts';
+import { formatAddress } from '../network.ts';
+import { baseSpec, NO_SUCH_MASTER } from './row.ts';
 
-const DUPLICATE = new ErrorReply('ERR Duplicate master name.');
+const DUPLICATE_MASTER = new ErrorReply('ERR Duplicate master name.');
 const INVALID_ADDRESS = new ErrorReply('ERR Invalid IP address or hostname specified');
-const INVALID_PORT = new ErrorReply('ERR Invalid port number.');
-const NO_PORT = new ErrorReply('ERR Invalid port');
+const INVALID_PORT_NUMBER = new ErrorReply('ERR Invalid port number.');
+const PORT_NOT_INTEGER = new ErrorReply('ERR Invalid port');
 const INVALID_QUORUM = new ErrorReply('ERR Invalid quorum');
-const NO_QUORUM = new ErrorReply('ERR Quorum must be 1 or greater.');
+const QUORUM_TOO_LOW = new ErrorReply('ERR Quorum must be 1 or greater.');
 const NOT_IN_GROUP = new ErrorReply(
   'ERR This sentinel can only monitor the servers of its own group, under a single name',
 );
-const NO_SCRIPTS = new ErrorReply(
+const SCRIPTS_DENIED = new ErrorReply(
   'ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig configuration directive in your Sentinel configuration',
 );
 const MAX_PORT = 65_535;
 
-/** An option of SENTINEL SET. `words` is the number of arguments that its value takes. */
-interface Option {
-  readonly words: number;
+/** An option of SENTINEL SET. `argCount` is the number of arguments that its value takes. */
+interface SetOption {
+  readonly argCount: number;
   /**
    * Parses the value, and returns undefined if it is invalid. @throws ErrorReply if the option can't be changed at
    * runtime
    */
-  readonly read: (value: ByteString) => Partial<MonitorSettings> | undefined;
+  readonly parse: (value: ByteString) => Partial<MonitorSettings> | undefined;
 }
 
-const positive =
-  (name: keyof MonitorSettings): Option['read'] =>
+const positiveSettingParser =
+  (name: keyof MonitorSettings): SetOption['parse'] =>
   (value) =>
     /^[1-9]\d{0,9}$/.test(value) ? { [name]: Number(value) } : undefined;
 /**
@@ -46,20 +46,20 @@ const positive =
  */
 const ignoreOption = (): Partial<MonitorSettings> => ({});
 const rejectScripts = (): never => {
-  throw NO_SCRIPTS;
+  throw SCRIPTS_DENIED;
 };
 
-const OPTIONS: Readonly<Record<string, Option>> = {
-  quorum: { words: 1, read: positive('quorum') },
-  'down-after-milliseconds': { words: 1, read: positive('downAfterMs') },
-  'failover-timeout': { words: 1, read: positive('failoverTimeoutMs') },
-  'parallel-syncs': { words: 1, read: positive('parallelSyncs') },
-  'auth-pass': { words: 1, read: ignoreOption },
-  'auth-user': { words: 1, read: ignoreOption },
-  'rename-command': { words: 2, read: ignoreOption },
-  'master-reboot-down-after-period': { words: 1, read: ignoreOption },
-  'notification-script': { words: 1, read: rejectScripts },
-  'client-reconfig-script': { words: 1, read: rejectScripts },
+const OPTIONS: Readonly<Record<string, SetOption>> = {
+  quorum: { argCount: 1, parse: positiveSettingParser('quorum') },
+  'down-after-milliseconds': { argCount: 1, parse: positiveSettingParser('downAfterMs') },
+  'failover-timeout': { argCount: 1, parse: positiveSettingParser('failoverTimeoutMs') },
+  'parallel-syncs': { argCount: 1, parse: positiveSettingParser('parallelSyncs') },
+  'auth-pass': { argCount: 1, parse: ignoreOption },
+  'auth-user': { argCount: 1, parse: ignoreOption },
+  'rename-command': { argCount: 2, parse: ignoreOption },
+  'master-reboot-down-after-period': { argCount: 1, parse: ignoreOption },
+  'notification-script': { argCount: 1, parse: rejectScripts },
+  'client-reconfig-script': { argCount: 1, parse: rejectScripts },
 };
 
 export function configurationCommands(monitor: Monitor): readonly Command[] {
@@ -70,7 +70,7 @@ export function configurationCommands(monitor: Monitor): readonly Command[] {
 const NO_OP_COMMANDS: readonly Command[] = [
   command(
     {
-      ...row,
+      ...baseSpec,
       name: 'flushconfig',
       summary: 'Does nothing, because there is no configuration file.',
       arity: 2,
@@ -80,7 +80,7 @@ const NO_OP_COMMANDS: readonly Command[] = [
   ),
   command(
     {
-      ...row,
+      ...baseSpec,
       name: 'pending-scripts',
       summary: 'Lists pending scripts. Always empty.',
       arity: 2,
@@ -90,28 +90,28 @@ const NO_OP_COMMANDS: readonly Command[] = [
   ),
 ];
 
-function checkName({ isWatching, settings }: Monitor, name: ByteString): void {
+function checkMasterName({ isWatching, settings }: Monitor, name: ByteString): void {
   if (!isWatching || name !== settings.name) throw NO_SUCH_MASTER;
 }
 
 const watchingCommands = (monitor: Monitor): readonly Command[] => [
   command(
     {
-      ...row,
+      ...baseSpec,
       name: 'monitor',
       summary: 'Resumes monitoring the group of this sentinel, under the given name.',
       arity: 6,
       syntax: 'name ip port(integer) quorum(integer)',
     },
     (_ctx, [, , name, host, port, quorum]) => {
-      watch(monitor, { name, host, port, quorum });
+      startMonitoring(monitor, { name, host, port, quorum });
       return OK;
     },
   ),
   command(
-    { ...row, name: 'remove', summary: 'Stops monitoring a master.', arity: 3, syntax: 'master-name' },
+    { ...baseSpec, name: 'remove', summary: 'Stops monitoring a master.', arity: 3, syntax: 'master-name' },
     (_ctx, argv) => {
-      checkName(monitor, argv[2]);
+      checkMasterName(monitor, argv[2]);
       monitor.unwatch();
       return OK;
     },
@@ -121,14 +121,14 @@ const watchingCommands = (monitor: Monitor): readonly Command[] => [
 const setCommand = (monitor: Monitor): Command =>
   command(
     {
-      ...row,
+      ...baseSpec,
       name: 'set',
       summary: 'Changes the monitoring settings for a master.',
       arity: -5,
       syntax: 'master-name data(option value ...)',
     },
     (_ctx, argv) => {
-      checkName(monitor, argv[2]);
+      checkMasterName(monitor, argv[2]);
       for (let i = 3; i < argv.length; ) i = setOption(monitor, argv, i);
       return OK;
     },
@@ -137,7 +137,7 @@ const setCommand = (monitor: Monitor): Command =>
 const resetCommand = (monitor: Monitor): Command =>
   command(
     {
-      ...row,
+      ...baseSpec,
       name: 'reset',
       summary: 'Clears the failure state of masters whose names match a pattern.',
       arity: 3,
@@ -155,11 +155,11 @@ function setOption(monitor: Monitor, argv: Argv, at: number): number {
   const name = arg(argv, at);
   const known = toLower(name);
   const option = Object.hasOwn(OPTIONS, known) ? OPTIONS[known] : undefined;
-  const next = at + 1 + (option?.words ?? 0);
+  const next = at + 1 + (option?.argCount ?? 0);
   if (option === undefined || next > argv.length)
     throw new ErrorReply(`ERR Unknown option or number of arguments for SENTINEL SET '${name}'`);
   const value = arg(argv, at + 1);
-  const settings = option.read(value);
+  const settings = option.parse(value);
   if (settings === undefined)
     throw new ErrorReply(`ERR Invalid argument '${value}' for SENTINEL SET '${name}'`);
   monitor.change(
@@ -172,14 +172,14 @@ function setOption(monitor: Monitor, argv: Argv, at: number): number {
 type WatchRequest = Readonly<Record<'name' | 'host' | 'port' | 'quorum', ByteString>>;
 
 /** @throws ErrorReply if the sentinel already monitors a master, or if the address isn't one of the group's servers */
-function watch(monitor: Monitor, { name, host, port, quorum }: WatchRequest): void {
+function startMonitoring(monitor: Monitor, { name, host, port, quorum }: WatchRequest): void {
   const votes = integerArg(quorum, INVALID_QUORUM);
-  const number = integerArg(port, NO_PORT);
-  if (votes <= 0) throw NO_QUORUM;
+  const number = integerArg(port, PORT_NOT_INTEGER);
+  if (votes <= 0) throw QUORUM_TOO_LOW;
   if (!/^[\d.]+$|:/.test(host)) throw INVALID_ADDRESS;
-  if (number < 0 || number > MAX_PORT) throw INVALID_PORT;
-  if (monitor.isWatching && name === monitor.settings.name) throw DUPLICATE;
-  const isOfGroup = monitor.parts.servers.some((server) => nameOf(server) === `${host}:${number}`);
+  if (number < 0 || number > MAX_PORT) throw INVALID_PORT_NUMBER;
+  if (monitor.isWatching && name === monitor.settings.name) throw DUPLICATE_MASTER;
+  const isOfGroup = monitor.parts.servers.some((server) => formatAddress(server) === `${host}:${number}`);
   if (monitor.isWatching || !isOfGroup) throw NOT_IN_GROUP;
   monitor.watch(name, votes);
 }

@@ -3,11 +3,11 @@ import { bytes } from '../../../base/bytes.ts';
 import { MapReply } from '../../../base/reply.ts';
 import type { Monitor, Peer } from '../monitor/monitor.ts';
 import type { WatchedServer } from '../monitor/watched-server.ts';
-import { type Endpoint, nameOf } from '../network.ts';
+import { type Endpoint, formatAddress } from '../network.ts';
 
 type Fields = Readonly<Record<string, string | number>>;
 
-function reply(fields: Fields): MapReply {
+function toMapReply(fields: Fields): MapReply {
   return new MapReply(Object.entries(fields).flat().map(String).map(bytes));
 }
 
@@ -45,7 +45,7 @@ function serverFields(monitor: Monitor, server: WatchedServer): Fields {
 export function describeMaster(monitor: Monitor): MapReply {
   const { master } = monitor;
   const { name, quorum, failoverTimeoutMs, parallelSyncs = 1 } = monitor.settings;
-  return reply({
+  return toMapReply({
     ...commonFields(monitor, master, { name, runId: master.runId, kind: 'master' }),
     ...serverFields(monitor, master),
     'config-epoch': monitor.config.epoch,
@@ -59,8 +59,8 @@ export function describeMaster(monitor: Monitor): MapReply {
 
 export function describeReplica(monitor: Monitor, replica: WatchedServer): MapReply {
   const { master, isConnectedToMaster } = replica;
-  return reply({
-    ...commonFields(monitor, replica, { name: nameOf(replica), runId: replica.runId, kind: 'slave' }),
+  return toMapReply({
+    ...commonFields(monitor, replica, { name: formatAddress(replica), runId: replica.runId, kind: 'slave' }),
     ...serverFields(monitor, replica),
     'master-link-down-time': 0,
     'master-link-status': isConnectedToMaster ? 'ok' : 'err',
@@ -74,7 +74,7 @@ export function describeReplica(monitor: Monitor, replica: WatchedServer): MapRe
 
 export function describeSentinel(monitor: Monitor, peer: Peer): MapReply {
   const { id, vote } = peer.monitor;
-  return reply({
+  return toMapReply({
     ...commonFields(monitor, peer, { name: id, runId: id, kind: 'sentinel' }),
     'last-hello-message': monitor.nowMs() - monitor.seenAtMs(peer),
     'voted-leader': vote.leader || '?',

@@ -5,7 +5,7 @@ import type { CommandSpec } from '../../core/command/command.ts';
 export const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
 
 /** The command table fields that are the same for every subcommand. */
-export const row = {
+export const baseSpec = {
   group: 'server',
   since: '2.8.4',
   complexity: 'O(1)',

@@ -2,12 +2,12 @@
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, NULL_ARRAY, OK, type Reply, Status } from '../../../base/reply.ts';
 import type { Command } from '../../core/command/command.ts';
-import { command, container } from '../../core/run/handler.ts';
+import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { configurationCommands } from './configure.ts';
 import { describeMaster, describeReplica, describeSentinel } from './describe.ts';
-import { NO_SUCH_MASTER, row } from './row.ts';
+import { baseSpec, NO_SUCH_MASTER } from './row.ts';
 
 const NO_GOOD_REPLICA = new ErrorReply('NOGOODSLAVE No suitable replica to promote');
 
@@ -45,13 +45,13 @@ const HELP = [
 /** Builds the SENTINEL command for one sentinel. */
 export function sentinelCommand(monitor: Monitor): Command {
   const ofMaster = (name: string, summary: string, answer: () => Reply): Command =>
-    command({ ...row, name, summary, arity: 3, syntax: 'master-name' }, (_ctx, argv) => {
+    command({ ...baseSpec, name, summary, arity: 3, syntax: 'master-name' }, (_ctx, argv) => {
       if (!isWatched(monitor, argv[2])) throw NO_SUCH_MASTER;
       return answer();
     });
   const replicas = (): Reply => monitor.replicas.map((replica) => describeReplica(monitor, replica));
-  return container({
-    ...row,
+  return containerCommand({
+    ...baseSpec,
     name: 'sentinel',
     summary: 'Queries or configures a sentinel.',
     complexity: 'Depends on the subcommand',
@@ -60,16 +60,16 @@ export function sentinelCommand(monitor: Monitor): Command {
     syntax: 'subcommand [argument ...]',
     subcommands: [
       command(
-        { ...row, name: 'myid', summary: 'Returns the id of this sentinel.', arity: 2, syntax: '' },
+        { ...baseSpec, name: 'myid', summary: 'Returns the id of this sentinel.', arity: 2, syntax: '' },
         () => bytes(monitor.id),
       ),
       command(
-        { ...row, name: 'masters', summary: 'Shows the monitored masters.', arity: 2, syntax: '' },
+        { ...baseSpec, name: 'masters', summary: 'Shows the monitored masters.', arity: 2, syntax: '' },
         () => (monitor.isWatching ? [describeMaster(monitor)] : []),
       ),
       command(
         {
-          ...row,
+          ...baseSpec,
           name: 'get-master-addr-by-name',
           summary: 'Returns the address of the master.',
           arity: 3,

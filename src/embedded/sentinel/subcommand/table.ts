@@ -7,7 +7,7 @@ import { CommandTable } from '../../core/command/command-table.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Monitor } from '../monitor/monitor.ts';
-import { nameOf } from '../network.ts';
+import { formatAddress } from '../network.ts';
 import { sentinelCommand } from './sentinel.ts';
 
 /** Commands that are the same as on a server. */
@@ -25,7 +25,7 @@ const SHARED_COMMANDS = [
 ];
 const HELLO_ONLY = new ErrorReply('ERR Only HELLO messages are accepted by Sentinel instances.');
 
-export function sentinelTable(monitor: Monitor): CommandTable {
+export function createSentinelCommandTable(monitor: Monitor): CommandTable {
   const shared = SHARED_COMMANDS.map((name) => commandTable.get(name)).filter((found) => found !== undefined);
   return CommandTable.of([...shared, ...sentinelOnlyCommands(monitor)]);
 }
@@ -34,7 +34,10 @@ function sentinelOnlyCommands(monitor: Monitor): readonly Command[] {
   const like = (name: string): Command => commandTable.get(name) as Command;
   return [
     sentinelCommand(monitor),
-    command({ ...like('info'), subcommands: undefined }, ({ server }) => new Verbatim(info(monitor, server))),
+    command(
+      { ...like('info'), subcommands: undefined },
+      ({ server }) => new Verbatim(formatInfo(monitor, server)),
+    ),
     command({ ...like('role'), subcommands: undefined }, () => [
       bytes('sentinel'),
       monitor.isWatching ? [bytes(monitor.settings.name)] : [],
@@ -43,7 +46,7 @@ function sentinelOnlyCommands(monitor: Monitor): readonly Command[] {
   ];
 }
 
-function info(monitor: Monitor, { compat, identity: { runId } }: Server): ByteString {
+function formatInfo(monitor: Monitor, { compat, identity: { runId } }: Server): ByteString {
   const { name } = monitor.settings;
   const status = monitor.isObjectivelyDown ? 'odown' : monitor.isDown(monitor.master) ? 'sdown' : 'ok';
   const counts = `slaves=${monitor.replicas.length},sentinels=${monitor.peers.length + 1}`;
@@ -60,7 +63,7 @@ function info(monitor: Monitor, { compat, identity: { runId } }: Server): ByteSt
     'sentinel_scripts_queue_length:0',
     'sentinel_simulate_failure_flags:0',
     ...(monitor.isWatching
-      ? [`master0:name=${name},status=${status},address=${nameOf(monitor.master)},${counts}`]
+      ? [`master0:name=${name},status=${status},address=${formatAddress(monitor.master)},${counts}`]
       : []),
     '',
   ];

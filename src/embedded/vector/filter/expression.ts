@@ -3,29 +3,29 @@
  * `and` and `or` don't short-circuit: both sides are always evaluated.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { attributeOf } from './attribute.ts';
-import { FilterTokens, type Operator, PRECEDENCE, type Token } from './token.ts';
-import { areEqual, isTrue, numberOf, type Value } from './value.ts';
+import { readAttribute } from './attribute.ts';
+import { FilterTokenizer, type Operator, PRECEDENCE, type Token } from './token.ts';
+import { areEqual, isTruthy, numberOf, type Value } from './value.ts';
 
 /** Returns whether an element with these attributes matches the filter. */
 export type Filter = (attributes: ByteString) => boolean;
 
-type Step = Extract<Token, { readonly kind: 'value' | 'selector' | 'operator' }>;
+type PostfixToken = Extract<Token, { readonly kind: 'value' | 'selector' | 'operator' }>;
 
 /** @throws ErrorReply if the expression has a syntax error */
 export function compileFilter(expression: ByteString): Filter {
-  const steps = toPostfix(new FilterTokens(expression));
+  const steps = toPostfix(new FilterTokenizer(expression));
   return (attributes) => {
     const stack: Value[] = [];
     for (const step of steps)
-      if (step.kind === 'operator') operate(step.name, stack);
+      if (step.kind === 'operator') applyOperator(step.name, stack);
       else {
-        const value = step.kind === 'value' ? step.value : attributeOf(attributes, step.field);
+        const value = step.kind === 'value' ? step.value : readAttribute(attributes, step.field);
         // An element that lacks the field never matches, whatever the rest of the expression says.
         if (value === undefined) return false;
         stack.push(value);
       }
-    return isTrue(stack[0] as Value);
+    return isTruthy(stack[0] as Value);
   };
 }
 
@@ -33,22 +33,22 @@ export function compileFilter(expression: ByteString): Filter {
  * Converts the tokens to postfix order with Dijkstra's shunting-yard algorithm. It checks that operators have enough
  * operands, but not that they are written between them.
  */
-function toPostfix(tokens: FilterTokens): readonly Step[] {
+function toPostfix(tokens: FilterTokenizer): readonly PostfixToken[] {
   const all: Token[] = [];
   for (let token = tokens.next(); token !== undefined; token = tokens.next()) all.push(token);
-  const steps: Step[] = [];
+  const steps: PostfixToken[] = [];
   const waiting: Token[] = [];
   let depth = 0;
   const finish = (token: Token): void => {
-    if (token.kind !== 'operator' || depth < operandsOf(token.name)) throw tokens.error();
-    depth += 1 - operandsOf(token.name);
+    if (token.kind !== 'operator' || depth < operandCountOf(token.name)) throw tokens.syntaxError();
+    depth += 1 - operandCountOf(token.name);
     steps.push(token);
   };
   for (const token of all)
     if (token.kind === 'open') waiting.push(token);
     else if (token.kind === 'close') {
       for (let last = waiting.pop(); last?.kind !== 'open'; last = waiting.pop()) {
-        if (last === undefined) throw tokens.error();
+        if (last === undefined) throw tokens.syntaxError();
         finish(last);
       }
     } else if (token.kind === 'operator') {
@@ -64,11 +64,11 @@ function toPostfix(tokens: FilterTokens): readonly Step[] {
       depth++;
     }
   while (waiting.length > 0) finish(waiting.pop() as Token);
-  if (depth !== 1) throw tokens.error();
+  if (depth !== 1) throw tokens.syntaxError();
   return steps;
 }
 
-function operandsOf(name: Operator): number {
+function operandCountOf(name: Operator): number {
   return name === 'not' || name === '!' ? 1 : 2;
 }
 
@@ -79,19 +79,19 @@ function takesPrecedence(left: Token, name: Operator): boolean {
   return difference > 0 || (difference === 0 && name !== '**');
 }
 
-function operate(name: Operator, stack: Value[]): void {
+function applyOperator(name: Operator, stack: Value[]): void {
   const right = stack.pop() as Value;
-  if (name === 'not' || name === '!') stack.push(isTrue(right) ? 0 : 1);
-  else stack.push(Number(OPERATIONS[name](stack.pop() as Value, right)));
+  if (name === 'not' || name === '!') stack.push(isTruthy(right) ? 0 : 1);
+  else stack.push(Number(BINARY_OPERATIONS[name](stack.pop() as Value, right)));
 }
 
-const OPERATIONS: Readonly<
+const BINARY_OPERATIONS: Readonly<
   Record<Exclude<Operator, 'not' | '!'>, (left: Value, right: Value) => number | boolean>
 > = {
-  or: either,
-  '||': either,
-  and: both,
-  '&&': both,
+  or: logicalOr,
+  '||': logicalOr,
+  and: logicalAnd,
+  '&&': logicalAnd,
   '==': areEqual,
   '!=': (left, right) => !areEqual(left, right),
   '<': (left, right) => numberOf(left) < numberOf(right),
@@ -107,12 +107,12 @@ const OPERATIONS: Readonly<
   '**': (left, right) => power(numberOf(left), numberOf(right)),
 };
 
-function either(left: Value, right: Value): boolean {
-  return isTrue(left) || isTrue(right);
+function logicalOr(left: Value, right: Value): boolean {
+  return isTruthy(left) || isTruthy(right);
 }
 
-function both(left: Value, right: Value): boolean {
-  return isTrue(left) && isTrue(right);
+function logicalAnd(left: Value, right: Value): boolean {
+  return isTruthy(left) && isTruthy(right);
 }
 
 /**

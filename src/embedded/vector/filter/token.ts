@@ -4,7 +4,7 @@
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { type Constant, closingQuote } from './value.ts';
+import { type Constant, findClosingQuote } from './value.ts';
 
 export type Token =
   | { readonly kind: 'value'; readonly value: Constant }
@@ -40,11 +40,11 @@ const SYMBOL_RUN = /[A-Za-z+\-*%/!()<>=|&]+/y;
 const SELECTOR = /\.([\w-]+|$)/y;
 const NUMBER = /-?[\d.eE]*/y;
 
-export class FilterTokens {
+export class FilterTokenizer {
   readonly #source: ByteString;
   /** The expression up to its first NUL byte, where Redis's C code stops reading. */
   readonly #text: string;
-  #at = 0;
+  #offset = 0;
   /**
    * Whether the previous token was a value. If so, a minus sign means subtraction; otherwise it starts a negative
    * number.
@@ -58,9 +58,9 @@ export class FilterTokens {
 
   /** Returns the next token, or undefined at the end. @throws ErrorReply on a syntax error */
   next(): Token | undefined {
-    this.#take(SPACE);
-    if (this.#at === this.#text.length) return undefined;
-    const token = this.#value() ?? this.#symbol();
+    this.#consume(SPACE);
+    if (this.#offset === this.#text.length) return undefined;
+    const token = this.#readValue() ?? this.#readSymbol();
     this.#isAfterValue = token.kind !== 'operator' && token.kind !== 'open';
     return token;
   }
@@ -69,80 +69,80 @@ export class FilterTokens {
    * Builds a syntax error that quotes the expression from offset `at`. For an error at the end, it quotes the whole
    * expression.
    */
-  error(at = this.#source.length): ErrorReply {
+  syntaxError(at = this.#source.length): ErrorReply {
     const shown = at === this.#source.length ? this.#source : this.#text.slice(at);
     return new ErrorReply(`ERR syntax error in FILTER expression near: ${shown}`);
   }
 
-  #value(): Token | undefined {
-    const character = this.#text[this.#at] as string;
+  #readValue(): Token | undefined {
+    const character = this.#text[this.#offset] as string;
     if (character === '.') {
       const selector = this.#match(SELECTOR);
-      if (selector === undefined) throw this.error(this.#at);
+      if (selector === undefined) throw this.syntaxError(this.#offset);
       return { kind: 'selector', field: selector[1] as string };
     }
-    if (character === '[') return { kind: 'value', value: this.#tuple() };
-    if (character === '-' && (this.#isAfterValue || !/\d/.test(this.#text[this.#at + 1] ?? '')))
+    if (character === '[') return { kind: 'value', value: this.#readTuple() };
+    if (character === '-' && (this.#isAfterValue || !/\d/.test(this.#text[this.#offset + 1] ?? '')))
       return undefined;
-    const value = this.#plainValue();
+    const value = this.#readScalar();
     return value === undefined ? undefined : { kind: 'value', value };
   }
 
   /** Reads a number or a string literal. */
-  #plainValue(): ByteString | number | undefined {
-    const character = this.#text[this.#at] ?? '';
+  #readScalar(): ByteString | number | undefined {
+    const character = this.#text[this.#offset] ?? '';
     if (/[\d-]/.test(character)) {
-      const value = Number(this.#take(NUMBER) || Number.NaN);
-      if (Number.isNaN(value)) throw this.error(this.#at);
+      const value = Number(this.#consume(NUMBER) || Number.NaN);
+      if (Number.isNaN(value)) throw this.syntaxError(this.#offset);
       return value;
     }
     if (character !== '"' && character !== "'") return undefined;
-    const end = closingQuote(this.#text, this.#at);
-    if (end < 0) throw this.error(this.#text.length);
-    const text = this.#text.slice(this.#at + 1, end);
-    this.#at = end + 1;
+    const end = findClosingQuote(this.#text, this.#offset);
+    if (end < 0) throw this.syntaxError(this.#text.length);
+    const text = this.#text.slice(this.#offset + 1, end);
+    this.#offset = end + 1;
     return bytes(text);
   }
 
   /** Reads a tuple such as `[1, "a"]`. A trailing comma is allowed. */
-  #tuple(): Constant {
+  #readTuple(): Constant {
     const elements: (ByteString | number)[] = [];
-    this.#at++;
+    this.#offset++;
     for (;;) {
-      this.#take(SPACE);
-      if (this.#text[this.#at] === ']') break;
-      const element = this.#plainValue();
-      if (element === undefined) throw this.error(this.#at);
+      this.#consume(SPACE);
+      if (this.#text[this.#offset] === ']') break;
+      const element = this.#readScalar();
+      if (element === undefined) throw this.syntaxError(this.#offset);
       elements.push(element);
-      this.#take(SPACE);
-      if (this.#text[this.#at] === ']') break;
-      if (this.#text[this.#at] !== ',') throw this.error(this.#at);
-      this.#at++;
+      this.#consume(SPACE);
+      if (this.#text[this.#offset] === ']') break;
+      if (this.#text[this.#offset] !== ',') throw this.syntaxError(this.#offset);
+      this.#offset++;
     }
-    this.#at++;
+    this.#offset++;
     return elements;
   }
 
-  #symbol(): Token {
-    const sign = SYMBOLS.find((each) => this.#text.startsWith(each, this.#at));
+  #readSymbol(): Token {
+    const sign = SYMBOLS.find((each) => this.#text.startsWith(each, this.#offset));
     if (sign === undefined) {
-      this.#take(SYMBOL_RUN);
-      throw this.error(this.#at);
+      this.#consume(SYMBOL_RUN);
+      throw this.syntaxError(this.#offset);
     }
-    this.#at += sign.length;
+    this.#offset += sign.length;
     if (sign === '(') return { kind: 'open' };
     return sign === ')' ? { kind: 'close' } : { kind: 'operator', name: sign };
   }
 
-  #take(pattern: RegExp): string {
+  #consume(pattern: RegExp): string {
     return this.#match(pattern)?.[0] ?? '';
   }
 
   #match(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#offset;
     const match = pattern.exec(this.#text);
     if (match === null) return undefined;
-    this.#at += match[0].length;
+    this.#offset += match[0].length;
     return match;
   }
 }

@@ -11,7 +11,7 @@ const BACKSLASH = 92;
 /** A literal in an expression. */
 export type Constant = number | ByteString | readonly (number | ByteString)[];
 
-export function isTrue(value: Value): boolean {
+export function isTruthy(value: Value): boolean {
   if (typeof value === 'number') return value !== 0;
   return typeof value === 'string' ? value !== '' : value !== null;
 }
@@ -33,7 +33,7 @@ export function areEqual(a: Value, b: Value): boolean {
 }
 
 /** Returns the index of the quote that closes the one at `start`, or -1 if the string is unterminated. */
-export function closingQuote(source: string, start: number): number {
+export function findClosingQuote(source: string, start: number): number {
   const quote = source.charCodeAt(start);
   for (let at = start + 1; at < source.length; at++) {
     const character = source.charCodeAt(at);

@@ -18,16 +18,16 @@ import type { VectorRows } from './rows.ts';
  */
 const MAX_LAYERS = 16;
 /** Each search marks the rows it visits with a new number. When the numbers reach this limit, all marks are cleared. */
-const LAST_MARK = 2 ** 16 - 1;
+const MAX_VISIT_MARK = 2 ** 16 - 1;
 /** The search effort for relinking a row that a removal has left without links. */
-const REPAIR_EFFORT = 32;
+const REPAIR_EF = 32;
 
 export interface SearchOptions {
   /**
    * The number of candidates to keep (`ef` in HNSW). It must be at least the number of results wanted, and more
    * improves recall.
    */
-  readonly effort: number;
+  readonly ef: number;
   /** Filters the rows that may be returned. By default, all are accepted. */
   readonly accepts?: ((row: number) => boolean) | undefined;
   /** Stops the search after visiting this many rows. By default, there is no limit. */
@@ -37,13 +37,13 @@ export interface SearchOptions {
 export class HnswGraph {
   readonly vectors: VectorRows;
   /** The number of links that a new row gets (`M` in HNSW). In the lowest layer, a row can grow to twice as many. */
-  readonly links: number;
+  readonly linksPerRow: number;
   #layers: Layer[];
   #visited = { marks: new Uint16Array(1), mark: 0 };
 
   constructor(vectors: VectorRows, links: number) {
     this.vectors = vectors;
-    this.links = links;
+    this.linksPerRow = links;
     this.#layers = [new Layer(links * 2, { hasAll: true })];
   }
 
@@ -67,29 +67,29 @@ export class HnswGraph {
    * Inserts the newest row into the graph. `random` is uniform in [0, 1), and determines how many layers the row joins.
    */
   add(row: number, effort: number, random: number): void {
-    const height = Math.min(MAX_LAYERS, 1 + Math.floor(-Math.log(1 - random) / Math.log(this.links)));
+    const height = Math.min(MAX_LAYERS, 1 + Math.floor(-Math.log(1 - random) / Math.log(this.linksPerRow)));
     let level = this.#layers.length - 1;
-    let starts = [(this.#layers[level] as Layer).anyBut(row)];
-    this.place(row, height);
+    let starts = [(this.#layers[level] as Layer).anyRowExcept(row)];
+    this.addUnlinked(row, height);
     if ((starts[0] as number) < 0) return;
     for (; level >= 0; level--) {
       this.vectors.setQueryRow(row);
-      const found = this.#searchLayer(level, starts, { effort: level < height ? effort : 1 });
-      if (level < height) linkNearest(this.#linked(level), row, found, this.links);
+      const found = this.#searchLayer(level, starts, { ef: level < height ? effort : 1 });
+      if (level < height) linkNearest(this.#linkedLayerAt(level), row, found, this.linksPerRow);
       starts = [...found.rows];
     }
   }
 
   /** Adds a row to the lowest `height` layers, without any links. */
-  place(row: number, height: number): void {
-    while (this.#layers.length < height) this.#layers.push(new Layer(this.links, { hasAll: false }));
+  addUnlinked(row: number, height: number): void {
+    while (this.#layers.length < height) this.#layers.push(new Layer(this.linksPerRow, { hasAll: false }));
     for (let level = 0; level < height; level++) (this.#layers[level] as Layer).add(row);
   }
 
   /** Finishes loading a graph after `setLinks`: drops one-way links, and connects rows that have no links. */
-  complete(): void {
-    for (const layer of this.#layers) layer.keepMutual();
-    for (let row = 0; row < this.vectors.count; row++) this.repair(row);
+  finishLoading(): void {
+    for (const layer of this.#layers) layer.removeOneWayLinks();
+    for (let row = 0; row < this.vectors.count; row++) this.relinkIfIsolated(row);
   }
 
   /** Removes a row from the graph and from the vectors. The last row takes over its number. */
@@ -99,96 +99,96 @@ export class HnswGraph {
     for (const [level, layer] of this.#layers.entries()) {
       const linked = layer.has(row) ? [...layer.linksOf(row)] : [];
       for (const other of linked) layer.unlink(row, other);
-      relink(this.#linked(level), linked);
-      if (level === 0) alone = linked.filter((other) => layer.countOf(other) === 0);
+      relink(this.#linkedLayerAt(level), linked);
+      if (level === 0) alone = linked.filter((other) => layer.linkCountOf(other) === 0);
       layer.remove(row, last);
     }
     this.vectors.removeAt(row);
     while (this.#layers.length > 1 && this.#layers.at(-1)?.size === 0) this.#layers.pop();
-    for (const other of alone) this.repair(other === last ? row : other);
+    for (const other of alone) this.relinkIfIsolated(other === last ? row : other);
   }
 
   /** Connects a row to its nearest neighbours if it has no links in the lowest layer. */
-  repair(row: number): void {
+  relinkIfIsolated(row: number): void {
     const bottom = this.#layers[0] as Layer;
-    const start = bottom.anyBut(row);
-    if (start < 0 || bottom.countOf(row) > 0) return;
+    const start = bottom.anyRowExcept(row);
+    if (start < 0 || bottom.linkCountOf(row) > 0) return;
     this.vectors.setQueryRow(row);
-    const found = this.#searchLayer(0, [start], { effort: REPAIR_EFFORT });
-    linkNearest(this.#linked(0), row, found, this.links);
+    const found = this.#searchLayer(0, [start], { ef: REPAIR_EF });
+    linkNearest(this.#linkedLayerAt(0), row, found, this.linksPerRow);
   }
 
   /** Finds the rows nearest to the query that was set with `vectors.setQuery`. */
   search(options: SearchOptions): NearestRows {
     let level = this.#layers.length - 1;
-    let start = (this.#layers[level] as Layer).anyBut(-1);
+    let start = (this.#layers[level] as Layer).anyRowExcept(-1);
     if (start < 0) return { rows: [], distances: [] };
-    for (; level > 0; level--) start = this.#searchLayer(level, [start], { effort: 1 }).rows[0] as number;
+    for (; level > 0; level--) start = this.#searchLayer(level, [start], { ef: 1 }).rows[0] as number;
     return this.#searchLayer(0, [start], options);
   }
 
   /** Copies the graph. `vectors` must be a copy of this graph's vectors. */
   clone(vectors: VectorRows): HnswGraph {
-    const copy = new HnswGraph(vectors, this.links);
+    const copy = new HnswGraph(vectors, this.linksPerRow);
     copy.#layers = this.#layers.map((layer) => layer.clone());
     return copy;
   }
 
-  #linked(level: number) {
+  #linkedLayerAt(level: number) {
     return { layer: this.#layers[level] as Layer, vectors: this.vectors };
   }
 
   #searchLayer(level: number, starts: readonly number[], options: SearchOptions): NearestRows {
-    const { effort, accepts, maxVisited = Number.POSITIVE_INFINITY } = options;
+    const { ef, accepts, maxVisited = Number.POSITIVE_INFINITY } = options;
     const { vectors } = this;
     const layer = this.#layers[level] as Layer;
-    const seen = this.#nextMark();
+    const seen = this.#nextVisitMark();
     const next = new DistanceHeap();
     /** The best rows so far. Distances are negated, so the farthest is on top. */
     const best = new DistanceHeap();
     const look = (count: number): void => {
-      vectors.compare(count);
+      vectors.computeDistances(count);
       for (let i = 0; i < count; i++) {
         const distance = vectors.distances[i] as number;
-        if (best.size >= effort && distance >= -best.distance) continue;
+        if (best.size >= ef && distance >= -best.topDistance) continue;
         const row = vectors.ids[i] as number;
         next.push(distance, row);
         if (accepts !== undefined && !accepts(row)) continue;
         best.push(-distance, row);
-        if (best.size > effort) best.pop();
+        if (best.size > ef) best.pop();
       }
     };
-    for (let at = 0; at < starts.length; at += vectors.batch) {
-      const some = starts.slice(at, at + vectors.batch);
+    for (let at = 0; at < starts.length; at += vectors.batchSize) {
+      const some = starts.slice(at, at + vectors.batchSize);
       for (const row of some) seen.marks[row] = seen.mark;
       vectors.ids.set(some);
       look(some.length);
     }
     for (let visited = starts.length; next.size > 0 && visited < maxVisited; ) {
-      if (best.size >= effort && next.distance > -best.distance) break;
-      const count = layer.takeUnseen(next.pop(), seen, vectors.ids);
+      if (best.size >= ef && next.topDistance > -best.topDistance) break;
+      const count = layer.collectUnvisited(next.pop(), seen, vectors.ids);
       look(count);
       visited += count;
     }
-    return nearestFirst(best);
+    return drainNearestFirst(best);
   }
 
-  #nextMark(): { readonly marks: Uint16Array; readonly mark: number } {
+  #nextVisitMark(): { readonly marks: Uint16Array; readonly mark: number } {
     const { marks, mark } = this.#visited;
     const needed = this.vectors.count;
     if (marks.length < needed) this.#visited = { marks: new Uint16Array(needed + (needed >> 1)), mark: 1 };
-    else if (mark === LAST_MARK) this.#visited = { marks: marks.fill(0), mark: 1 };
+    else if (mark === MAX_VISIT_MARK) this.#visited = { marks: marks.fill(0), mark: 1 };
     else this.#visited = { marks, mark: mark + 1 };
     return this.#visited;
   }
 }
 
 /** Drains a heap of negated distances into arrays, nearest first. */
-function nearestFirst(heap: DistanceHeap): NearestRows {
+function drainNearestFirst(heap: DistanceHeap): NearestRows {
   const rows = new Array<number>(heap.size);
   const distances = new Array<number>(heap.size);
   for (let at = heap.size - 1; at >= 0; at--) {
-    distances[at] = -heap.distance;
+    distances[at] = -heap.topDistance;
     rows[at] = heap.pop();
   }
   return { rows, distances };

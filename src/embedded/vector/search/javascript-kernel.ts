@@ -3,11 +3,11 @@
  * unavailable.
  */
 
-export interface Comparison {
+export interface KernelArgs {
   readonly buffer: ArrayBuffer;
-  /** `query` and `rows` are byte offsets in the buffer. */
-  readonly query: number;
-  readonly rows: number;
+  /** `queryOffset` and `rowsOffset` are byte offsets in the buffer. */
+  readonly queryOffset: number;
+  readonly rowsOffset: number;
   readonly stride: number;
   /** The length of a row in bytes, without padding. */
   readonly length: number;
@@ -19,13 +19,22 @@ export interface Comparison {
 const { fround, imul } = Math;
 
 /** Computes dot products of int8 vectors. */
-export function compareBytes({ buffer, query, rows, stride, length, ids, results, count }: Comparison): void {
+export function compareBytes({
+  buffer,
+  queryOffset,
+  rowsOffset,
+  stride,
+  length,
+  ids,
+  results,
+  count,
+}: KernelArgs): void {
   const bytes = new Int8Array(buffer);
   for (let i = 0; i < count; i++) {
-    const row = rows + (ids[i] as number) * stride;
+    const row = rowsOffset + (ids[i] as number) * stride;
     let sum = 0;
     for (let at = 0; at < length; at++)
-      sum = (sum + imul(bytes[query + at] as number, bytes[row + at] as number)) | 0;
+      sum = (sum + imul(bytes[queryOffset + at] as number, bytes[row + at] as number)) | 0;
     results[i] = sum;
   }
 }
@@ -36,52 +45,61 @@ export function compareBytes({ buffer, query, rows, stride, length, ids, results
  */
 export function compareFloats({
   buffer,
-  query,
-  rows,
+  queryOffset,
+  rowsOffset,
   stride,
   length,
   ids,
   results,
   count,
-}: Comparison): void {
+}: KernelArgs): void {
   const floats = new Float32Array(buffer);
   const dimension = length / 4;
   const even = dimension & ~7;
   for (let i = 0; i < count; i++) {
-    const pair = { floats, query: query / 4, row: (rows + (ids[i] as number) * stride) / 4 };
+    const pair = { floats, query: queryOffset / 4, row: (rowsOffset + (ids[i] as number) * stride) / 4 };
     let [first, second] = [0, 0];
     for (let at = 0; at < even; at += 8) {
-      first = fround(first + fourProducts(pair, at));
-      second = fround(second + fourProducts(pair, at + 4));
+      first = fround(first + sumFourProducts(pair, at));
+      second = fround(second + sumFourProducts(pair, at + 4));
     }
     for (let at = even; at < dimension; at++) first = fround(first + product(pair, at));
     results[i] = fround(first + second);
   }
 }
 
-interface Pair {
+interface VectorPair {
   readonly floats: Float32Array;
   readonly query: number;
   readonly row: number;
 }
 
-function product({ floats, query, row }: Pair, at: number): number {
+function product({ floats, query, row }: VectorPair, at: number): number {
   return fround((floats[query + at] as number) * (floats[row + at] as number));
 }
 
-function fourProducts(pair: Pair, at: number): number {
+function sumFourProducts(pair: VectorPair, at: number): number {
   const three = fround(fround(product(pair, at) + product(pair, at + 1)) + product(pair, at + 2));
   return fround(three + product(pair, at + 3));
 }
 
 /** Computes Hamming distances: the number of bits that differ. */
-export function compareBits({ buffer, query, rows, stride, length, ids, results, count }: Comparison): void {
+export function compareBits({
+  buffer,
+  queryOffset,
+  rowsOffset,
+  stride,
+  length,
+  ids,
+  results,
+  count,
+}: KernelArgs): void {
   const words = new Int32Array(buffer);
   for (let i = 0; i < count; i++) {
-    const row = rows + (ids[i] as number) * stride;
+    const row = rowsOffset + (ids[i] as number) * stride;
     let differing = 0;
     for (let at = 0; at < length; at += 4)
-      differing += popCount((words[(query + at) >> 2] as number) ^ (words[(row + at) >> 2] as number));
+      differing += popCount((words[(queryOffset + at) >> 2] as number) ^ (words[(row + at) >> 2] as number));
     results[i] = differing;
   }
 }

@@ -1,12 +1,12 @@
 /**
  * One layer of the HNSW graph, stored as adjacency lists in typed arrays. Links are bidirectional, and a row has at
- * most `width` of them. A row's "place" is its index in those arrays. In the lowest layer that is the row number, and
+ * most `maxLinksPerRow` of them. A row's "place" is its index in those arrays. In the lowest layer that is the row number, and
  * the sparse higher layers use a Map.
  */
 export class Layer {
-  readonly width: number;
-  /** The number of links at each place. `#links` holds the links themselves, in `width` slots per place. */
-  #counts = new Uint16Array(1);
+  readonly maxLinksPerRow: number;
+  /** The number of links at each place. `#links` holds the links themselves, in `maxLinksPerRow` slots per place. */
+  #linkCounts = new Uint16Array(1);
   #links: Int32Array;
   #size = 0;
   /** Maps rows to places. Undefined in the lowest layer, where they are the same. */
@@ -14,7 +14,7 @@ export class Layer {
   readonly #rows: number[] = [];
 
   constructor(width: number, options: { readonly hasAll: boolean }) {
-    this.width = width;
+    this.maxLinksPerRow = width;
     this.#links = new Int32Array(width);
     this.#indexByRow = options.hasAll ? undefined : new Map<number, number>();
   }
@@ -24,7 +24,7 @@ export class Layer {
   }
 
   get heapBytes(): number {
-    return this.#counts.length * 2 + this.#links.length * 4 + this.#rows.length * 50;
+    return this.#linkCounts.length * 2 + this.#links.length * 4 + this.#rows.length * 50;
   }
 
   has(row: number): boolean {
@@ -32,7 +32,7 @@ export class Layer {
   }
 
   /** Returns any row in this layer except `other`, or -1 if there is none. */
-  anyBut(other: number): number {
+  anyRowExcept(other: number): number {
     for (let index = 0; index < Math.min(2, this.#size); index++) {
       const row = this.#indexByRow === undefined ? index : (this.#rows[index] as number);
       if (row !== other) return row;
@@ -48,37 +48,37 @@ export class Layer {
       this.#rows.push(row);
     }
     this.reserve(index + 1);
-    this.#counts[index] = 0;
+    this.#linkCounts[index] = 0;
   }
 
   /** Allocates room for `size` rows. @throws RangeError if memory runs out, leaving the layer unchanged */
   reserve(size: number): void {
-    if (size <= this.#counts.length) return;
+    if (size <= this.#linkCounts.length) return;
     const capacity = size + (size >> 1);
-    const links = new Int32Array(capacity * this.width);
+    const links = new Int32Array(capacity * this.maxLinksPerRow);
     const counts = new Uint16Array(capacity);
     links.set(this.#links);
-    counts.set(this.#counts);
+    counts.set(this.#linkCounts);
     this.#links = links;
-    this.#counts = counts;
+    this.#linkCounts = counts;
   }
 
-  countOf(row: number): number {
-    return this.#counts[this.#indexOf(row)] as number;
+  linkCountOf(row: number): number {
+    return this.#linkCounts[this.#indexOf(row)] as number;
   }
 
   isFull(row: number): boolean {
-    return this.countOf(row) === this.width;
+    return this.linkCountOf(row) === this.maxLinksPerRow;
   }
 
   /** Returns a row's neighbours, as a view that is only valid until the layer changes. */
   linksOf(row: number): Int32Array {
-    const start = this.#indexOf(row) * this.width;
-    return this.#links.subarray(start, start + this.countOf(row));
+    const start = this.#indexOf(row) * this.maxLinksPerRow;
+    return this.#links.subarray(start, start + this.linkCountOf(row));
   }
 
   /** Copies a row's unvisited neighbours to `into`, marks them as visited, and returns how many there were. */
-  takeUnseen(
+  collectUnvisited(
     row: number,
     seen: { readonly marks: Uint16Array; readonly mark: number },
     into: Int32Array,
@@ -86,8 +86,8 @@ export class Layer {
     const { marks, mark } = seen;
     const links = this.#links;
     const index = this.#indexOf(row);
-    const start = index * this.width;
-    const end = start + (this.#counts[index] as number);
+    const start = index * this.maxLinksPerRow;
+    const end = start + (this.#linkCounts[index] as number);
     let taken = 0;
     for (let at = start; at < end; at++) {
       const linked = links[at] as number;
@@ -104,38 +104,40 @@ export class Layer {
 
   /** Links two rows. They must not be linked already, and both must have a free slot. */
   link(row: number, other: number): void {
-    this.#put(row, other);
-    this.#put(other, row);
+    this.#addOneWayLink(row, other);
+    this.#addOneWayLink(other, row);
   }
 
   unlink(row: number, other: number): void {
-    this.#drop(row, other);
-    this.#drop(other, row);
+    this.#removeOneWayLink(row, other);
+    this.#removeOneWayLink(other, row);
   }
 
-  /** Sets a row's links in one direction only, for loading a graph. Call `keepMutual` once all rows are set. */
+  /** Sets a row's links in one direction only, for loading a graph. Call `removeOneWayLinks` once all rows are set. */
   setLinks(row: number, links: readonly number[]): void {
-    for (const other of links.slice(0, this.width)) if (this.has(other)) this.#put(row, other);
+    for (const other of links.slice(0, this.maxLinksPerRow))
+      if (this.has(other)) this.#addOneWayLink(row, other);
   }
 
   /** Removes all one-way links. */
-  keepMutual(): void {
+  removeOneWayLinks(): void {
     for (let index = 0; index < this.#size; index++) {
       const row = this.#indexByRow === undefined ? index : (this.#rows[index] as number);
-      for (const other of this.linksOf(row).slice()) if (!this.isLinked(other, row)) this.#drop(row, other);
+      for (const other of this.linksOf(row).slice())
+        if (!this.isLinked(other, row)) this.#removeOneWayLink(row, other);
     }
   }
 
   /** Removes a row, which must have no links left. The set's last row, `last`, takes over its number. */
   remove(row: number, last: number): void {
     if (this.has(row)) this.#removeAt(this.#indexOf(row), row);
-    if (row !== last) this.#rename(last, row);
+    if (row !== last) this.#renumberRow(last, row);
   }
 
   clone(): Layer {
-    const copy = new Layer(this.width, { hasAll: this.#indexByRow === undefined });
-    copy.#counts = this.#counts.slice(0, Math.max(1, this.#size));
-    copy.#links = this.#links.slice(0, Math.max(1, this.#size) * this.width);
+    const copy = new Layer(this.maxLinksPerRow, { hasAll: this.#indexByRow === undefined });
+    copy.#linkCounts = this.#linkCounts.slice(0, Math.max(1, this.#size));
+    copy.#links = this.#links.slice(0, Math.max(1, this.#size) * this.maxLinksPerRow);
     copy.#size = this.#size;
     for (const [index, row] of this.#rows.entries()) {
       copy.#rows.push(row);
@@ -148,26 +150,26 @@ export class Layer {
     return this.#indexByRow === undefined ? row : (this.#indexByRow.get(row) as number);
   }
 
-  #put(row: number, other: number): void {
+  #addOneWayLink(row: number, other: number): void {
     const index = this.#indexOf(row);
-    const count = this.#counts[index] as number;
-    this.#links[index * this.width + count] = other;
-    this.#counts[index] = count + 1;
+    const count = this.#linkCounts[index] as number;
+    this.#links[index * this.maxLinksPerRow + count] = other;
+    this.#linkCounts[index] = count + 1;
   }
 
-  #drop(row: number, other: number): void {
+  #removeOneWayLink(row: number, other: number): void {
     const links = this.linksOf(row);
     const at = links.indexOf(other);
     links[at] = links[links.length - 1] as number;
-    this.#counts[this.#indexOf(row)] = links.length - 1;
+    this.#linkCounts[this.#indexOf(row)] = links.length - 1;
   }
 
   /** Frees a place by moving the last place's entry into it. */
   #removeAt(index: number, row: number): void {
     const last = --this.#size;
-    const from = last * this.width;
-    this.#counts[index] = this.#counts[last] as number;
-    this.#links.copyWithin(index * this.width, from, from + this.width);
+    const from = last * this.maxLinksPerRow;
+    this.#linkCounts[index] = this.#linkCounts[last] as number;
+    this.#links.copyWithin(index * this.maxLinksPerRow, from, from + this.maxLinksPerRow);
     if (this.#indexByRow === undefined) return;
     const moved = this.#rows.pop() as number;
     this.#indexByRow.delete(row);
@@ -180,7 +182,7 @@ export class Layer {
    * Updates all references to a row after its number has changed from `from` to `to`. In the lowest layer, the row's
    * own list of links has already been moved to index `to`.
    */
-  #rename(from: number, to: number): void {
+  #renumberRow(from: number, to: number): void {
     const index = this.#indexByRow === undefined ? to : this.#indexByRow.get(from);
     if (index === undefined) return;
     if (this.#indexByRow !== undefined) {

@@ -37,9 +37,10 @@ export function linkNearest(linkedLayer: LinkedLayer, row: number, found: Neares
     });
     (isBehind ? rest : chosen).push(other);
   }
-  for (const other of [...chosen, ...rest.slice(0, max - chosen.length)]) join(linkedLayer, row, other);
+  for (const other of [...chosen, ...rest.slice(0, max - chosen.length)])
+    linkWithEviction(linkedLayer, row, other);
   const nearest = chosen[0];
-  if (nearest !== undefined && linkedLayer.layer.countOf(row) === 0) squeezeIn(linkedLayer, row, nearest);
+  if (nearest !== undefined && linkedLayer.layer.linkCountOf(row) === 0) forceLink(linkedLayer, row, nearest);
 }
 
 interface Neighbourhood {
@@ -50,15 +51,15 @@ interface Neighbourhood {
 
 function isNearAny(vectors: VectorRows, { row, others, distance }: Neighbourhood): boolean {
   if (others.length === 0) return false;
-  compareWith(vectors, row, others);
+  computeDistances(vectors, row, others);
   for (let at = 0; at < others.length; at++) if ((vectors.distances[at] as number) < distance) return true;
   return false;
 }
 
-function compareWith(vectors: VectorRows, row: number, others: ArrayLike<number>): void {
+function computeDistances(vectors: VectorRows, row: number, others: ArrayLike<number>): void {
   vectors.setQueryRow(row);
   vectors.ids.set(others);
-  vectors.compare(others.length);
+  vectors.computeDistances(others.length);
 }
 
 /**
@@ -67,19 +68,20 @@ function compareWith(vectors: VectorRows, row: number, others: ArrayLike<number>
  * farthest candidate is unlinked. If there is no candidate, no link is made, which preserves the long links between
  * clusters.
  */
-function join({ layer, vectors }: LinkedLayer, row: number, other: number): void {
+function linkWithEviction({ layer, vectors }: LinkedLayer, row: number, other: number): void {
   if (layer.isFull(row)) return;
   if (layer.isFull(other)) {
     const links = layer.linksOf(other);
-    compareWith(vectors, row, links);
+    computeDistances(vectors, row, links);
     const fromRow = vectors.distances.slice(0, links.length);
-    compareWith(vectors, other, links);
+    computeDistances(vectors, other, links);
     let farthest = -1;
     let greatest = 0;
     for (const [at, linked] of links.entries()) {
       const distance = vectors.distances[at] as number;
       const isLeft =
-        (fromRow[at] as number) < distance && layer.countOf(linked) * MIN_LINKS_DIVISOR > layer.width;
+        (fromRow[at] as number) < distance &&
+        layer.linkCountOf(linked) * MIN_LINKS_DIVISOR > layer.maxLinksPerRow;
       if (!isLeft || distance <= greatest) continue;
       greatest = distance;
       farthest = linked;
@@ -94,10 +96,10 @@ function join({ layer, vectors }: LinkedLayer, row: number, other: number): void
  * Connects a row whose neighbours have no free link slots. It takes the link from the row `full` to that row's
  * best-connected neighbour, and replaces it with two links that pass through `row`.
  */
-function squeezeIn({ layer }: LinkedLayer, row: number, full: number): void {
+function forceLink({ layer }: LinkedLayer, row: number, full: number): void {
   const links = layer.linksOf(full);
   const richest = links.reduce((best, linked) =>
-    layer.countOf(linked) > layer.countOf(best) ? linked : best,
+    layer.linkCountOf(linked) > layer.linkCountOf(best) ? linked : best,
   );
   layer.unlink(full, richest);
   layer.link(full, row);
@@ -116,7 +118,7 @@ export function relink(linkedLayer: LinkedLayer, rows: readonly number[]): void 
   const distances = rest.map(() => Number.POSITIVE_INFINITY);
   for (let added = rows[0] as number; rest.length > 0; ) {
     if (!layer.isFull(added)) {
-      compareWith(vectors, added, rest);
+      computeDistances(vectors, added, rest);
       for (let at = 0; at < rest.length; at++) {
         if ((vectors.distances[at] as number) >= (distances[at] as number)) continue;
         distances[at] = vectors.distances[at] as number;
@@ -127,6 +129,6 @@ export function relink(linkedLayer: LinkedLayer, rows: readonly number[]): void 
     const to = nearest[next] as number;
     added = rest[next] as number;
     for (const column of [rest, nearest, distances]) column.splice(next, 1);
-    if (to >= 0 && !layer.isLinked(added, to)) join(linkedLayer, added, to);
+    if (to >= 0 && !layer.isLinked(added, to)) linkWithEviction(linkedLayer, added, to);
   }
 }

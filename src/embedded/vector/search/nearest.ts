@@ -8,7 +8,7 @@ export class DistanceHeap {
   }
 
   /** The distance of the top row, or Infinity if the heap is empty. */
-  get distance(): number {
+  get topDistance(): number {
     return this.#distances[0] ?? Number.POSITIVE_INFINITY;
   }
 

@@ -7,13 +7,13 @@
  * then the rows.
  */
 
-import { type Comparison, compareBits, compareBytes, compareFloats } from './javascript-kernel.ts';
+import { compareBits, compareBytes, compareFloats, type KernelArgs } from './javascript-kernel.ts';
 import { type Kernel, MAX_PAGES, makeKernel, PAGE_BYTES } from './kernel.ts';
 
-export type Precision = 'float' | 'byte' | 'bit';
+export type Quantization = 'float' | 'byte' | 'bit';
 
-/** The minimum number of rows that one call of `compare` can handle. */
-const MIN_BATCH = 64;
+/** The minimum number of rows that one call of `computeDistances` can handle. */
+const MIN_BATCH_SIZE = 64;
 /** Rows are aligned to this many bytes, the width of a SIMD register. */
 const ROW_ALIGNMENT = 16;
 const MAX_NON_WASM_BYTES = 2 ** 16;
@@ -24,37 +24,40 @@ const { fround } = Math;
 
 /** A row's length in bytes, and how many of those bytes the kernel's main loop handles (see kernel.ts). */
 interface RowSize {
-  readonly length: number;
-  readonly even: number;
+  readonly totalBytes: number;
+  readonly mainLoopBytes: number;
 }
 
 /** Returns the size of a stored vector in bytes, as `raw` returns it. */
-export function rowBytes(precision: Precision, dimension: number): number {
-  return rowSize(precision, dimension).length;
+export function rowBytes(precision: Quantization, dimension: number): number {
+  return rowSize(precision, dimension).totalBytes;
 }
 
-function rowSize(precision: Precision, dimension: number): RowSize {
-  if (precision === 'float') return { length: dimension * 4, even: (dimension & ~7) * 4 };
-  const length = precision === 'byte' ? dimension : Math.ceil(dimension / 64) * 8;
-  return { length, even: precision === 'byte' ? Math.ceil(length / ROW_ALIGNMENT) * ROW_ALIGNMENT : length };
+function rowSize(precision: Quantization, dimension: number): RowSize {
+  if (precision === 'float') return { totalBytes: dimension * 4, mainLoopBytes: (dimension & ~7) * 4 };
+  const totalBytes = precision === 'byte' ? dimension : Math.ceil(dimension / 64) * 8;
+  return {
+    totalBytes,
+    mainLoopBytes: precision === 'byte' ? Math.ceil(totalBytes / ROW_ALIGNMENT) * ROW_ALIGNMENT : totalBytes,
+  };
 }
 
 export class VectorRows {
-  readonly precision: Precision;
+  readonly quantization: Quantization;
   readonly dimension: number;
-  /** The maximum number of rows for one call of `compare`. */
-  readonly batch: number;
-  /** The input of `compare`: the row numbers to compare with the query. */
+  /** The maximum number of rows for one call of `computeDistances`. */
+  readonly batchSize: number;
+  /** The input of `computeDistances`: the row numbers to compare with the query. */
   ids!: Int32Array;
-  /** The output of `compare`: the distance for each row in `ids`. */
+  /** The output of `computeDistances`: the distance for each row in `ids`. */
   readonly distances: Float64Array;
-  readonly #size: RowSize;
+  readonly #rowSize: RowSize;
   readonly #stride: number;
   /** The byte offset of the query vector. The rows follow it. */
-  readonly #query: number;
+  readonly #querySlotOffset: number;
   #bytes!: Uint8Array;
-  #sums!: Int32Array;
-  #floatSums!: Float32Array;
+  #integerResults!: Int32Array;
+  #floatResults!: Float32Array;
   #kernel: Kernel | undefined;
   #count = 0;
   /** Each row's largest absolute component, which is the scale for int8 quantization. */
@@ -62,18 +65,18 @@ export class VectorRows {
   /**
    * The byte offset of the current query, which may be a stored row. `#queryRange` is its largest absolute component.
    */
-  #queryAt = 0;
+  #activeQueryOffset = 0;
   #queryRange = 0;
 
-  constructor(precision: Precision, dimension: number, batch = MIN_BATCH) {
-    this.precision = precision;
+  constructor(precision: Quantization, dimension: number, batch = MIN_BATCH_SIZE) {
+    this.quantization = precision;
     this.dimension = dimension;
-    this.batch = Math.max(MIN_BATCH, batch);
-    this.distances = new Float64Array(this.batch);
-    this.#size = rowSize(precision, dimension);
-    this.#stride = Math.ceil(this.#size.length / ROW_ALIGNMENT) * ROW_ALIGNMENT;
-    this.#query = this.batch * 8;
-    this.#use(new ArrayBuffer(this.#end(1)));
+    this.batchSize = Math.max(MIN_BATCH_SIZE, batch);
+    this.distances = new Float64Array(this.batchSize);
+    this.#rowSize = rowSize(precision, dimension);
+    this.#stride = Math.ceil(this.#rowSize.totalBytes / ROW_ALIGNMENT) * ROW_ALIGNMENT;
+    this.#querySlotOffset = this.batchSize * 8;
+    this.#switchBuffer(new ArrayBuffer(this.#bytesNeededFor(1)));
   }
 
   get count(): number {
@@ -81,8 +84,8 @@ export class VectorRows {
   }
 
   /** The maximum number of rows that fit in memory. */
-  get most(): number {
-    return Math.floor((MAX_BYTES - this.#query) / this.#stride) - 1;
+  get maxRows(): number {
+    return Math.floor((MAX_BYTES - this.#querySlotOffset) / this.#stride) - 1;
   }
 
   /** How much memory the rows take. */
@@ -92,15 +95,15 @@ export class VectorRows {
 
   /** Adds a unit vector and returns its row. */
   add(unit: Float32Array): number {
-    const row = this.#begin();
-    this.#ranges[row] = this.#write(this.#rowAt(row), unit);
+    const row = this.#allocateRow();
+    this.#ranges[row] = this.#writeQuantized(this.#rowOffset(row), unit);
     return row;
   }
 
   /** Adds a vector that is already quantized, in the format that `raw` returns. */
   addRaw(raw: Uint8Array, range: number): number {
-    const row = this.#begin();
-    this.#bytes.set(raw.subarray(0, this.#size.length), this.#rowAt(row));
+    const row = this.#allocateRow();
+    this.#bytes.set(raw.subarray(0, this.#rowSize.totalBytes), this.#rowOffset(row));
     this.#ranges[row] = range;
     return row;
   }
@@ -108,15 +111,15 @@ export class VectorRows {
   /** Removes a row; the last one takes its place. */
   removeAt(row: number): void {
     const last = --this.#count;
-    const from = this.#rowAt(last);
-    this.#bytes.copyWithin(this.#rowAt(row), from, from + this.#stride);
+    const from = this.#rowOffset(last);
+    this.#bytes.copyWithin(this.#rowOffset(row), from, from + this.#stride);
     this.#ranges[row] = this.#ranges[last] as number;
   }
 
   /** Returns a row's stored bytes, as a view that is only valid until the rows change. */
   raw(row: number): Uint8Array {
-    const at = this.#rowAt(row);
-    return this.#bytes.subarray(at, at + this.#size.length);
+    const at = this.#rowOffset(row);
+    return this.#bytes.subarray(at, at + this.#rowSize.totalBytes);
   }
 
   /** Returns a row's largest absolute component, or 0 for binary quantization. */
@@ -125,96 +128,111 @@ export class VectorRows {
   }
 
   /** Returns a row as floats. For quantized rows, the result is an approximation of the original. */
-  read(row: number): Float32Array {
+  dequantize(row: number): Float32Array {
     const { buffer } = this.#bytes;
-    const at = this.#rowAt(row);
-    if (this.precision === 'float') return new Float32Array(buffer, at, this.dimension).slice();
+    const at = this.#rowOffset(row);
+    if (this.quantization === 'float') return new Float32Array(buffer, at, this.dimension).slice();
     const components = new Float32Array(this.dimension);
     const range = this.rangeOf(row);
     const signed = new Int8Array(buffer, at, this.#stride);
     for (let i = 0; i < components.length; i++)
-      if (this.precision === 'bit') components[i] = (((signed[i >> 3] as number) >> (i & 7)) & 1) * 2 - 1;
+      if (this.quantization === 'bit') components[i] = (((signed[i >> 3] as number) >> (i & 7)) & 1) * 2 - 1;
       else components[i] = fround((signed[i] as number) * range) / INT8_MAX;
     return components;
   }
 
-  /** Sets the vector that `compare` measures distances to. */
+  /** Sets the vector that `computeDistances` measures distances to. */
   setQuery(unit: Float32Array): void {
-    this.#queryAt = this.#query;
-    this.#queryRange = this.#write(this.#query, unit);
+    this.#activeQueryOffset = this.#querySlotOffset;
+    this.#queryRange = this.#writeQuantized(this.#querySlotOffset, unit);
   }
 
   /** Uses a stored row as the query. This is only valid until the rows change. */
   setQueryRow(row: number): void {
-    this.#queryAt = this.#rowAt(row);
+    this.#activeQueryOffset = this.#rowOffset(row);
     this.#queryRange = this.rangeOf(row);
   }
 
   /**
    * Computes the distance from the query to each of the first `count` rows in `ids`. A NaN distance becomes Infinity.
    */
-  compare(count: number): void {
-    if (this.precision === 'float') this.#compareFloats(count);
-    else if (this.precision === 'byte') this.#compareBytes(count);
+  computeDistances(count: number): void {
+    if (this.quantization === 'float') this.#compareFloats(count);
+    else if (this.quantization === 'byte') this.#compareBytes(count);
     else this.#compareBits(count);
   }
 
   clone(): VectorRows {
-    const copy = new VectorRows(this.precision, this.dimension, this.batch);
+    const copy = new VectorRows(this.quantization, this.dimension, this.batchSize);
     copy.reserve(this.#count);
-    copy.#bytes.set(this.#bytes.subarray(0, this.#end(this.#count)));
+    copy.#bytes.set(this.#bytes.subarray(0, this.#bytesNeededFor(this.#count)));
     copy.#ranges = this.#ranges.slice();
     copy.#count = this.#count;
     return copy;
   }
 
   /** Compares `count` rows with the query, in WebAssembly if the rows are stored there and in JavaScript otherwise. */
-  #run(name: Exclude<keyof Kernel, 'memory'>, plain: (comparison: Comparison) => void, count: number): void {
-    if (this.#kernel === undefined) plain(this.#comparison(count));
+  #runKernel(
+    name: Exclude<keyof Kernel, 'memory'>,
+    plain: (comparison: KernelArgs) => void,
+    count: number,
+  ): void {
+    if (this.#kernel === undefined) plain(this.#kernelArgs(count));
     else {
-      const { length, even } = this.#size;
-      this.#kernel[name](this.#queryAt, this.#rowAt(0), this.#stride, even, length, 0, this.batch * 4, count);
+      const { totalBytes, mainLoopBytes } = this.#rowSize;
+      this.#kernel[name](
+        this.#activeQueryOffset,
+        this.#rowOffset(0),
+        this.#stride,
+        mainLoopBytes,
+        totalBytes,
+        0,
+        this.batchSize * 4,
+        count,
+      );
     }
   }
 
   #compareFloats(count: number): void {
-    this.#run('dotFloats', compareFloats, count);
-    for (let i = 0; i < count; i++) this.distances[i] = distanceOf(this.#floatSums[i] as number);
+    this.#runKernel('dotFloats', compareFloats, count);
+    for (let i = 0; i < count; i++) this.distances[i] = cosineToDistance(this.#floatResults[i] as number);
   }
 
   #compareBytes(count: number): void {
-    this.#run('dotBytes', compareBytes, count);
+    this.#runKernel('dotBytes', compareBytes, count);
     const scale = fround(this.#queryRange / INT8_MAX);
     for (let i = 0; i < count; i++) {
       const range = fround((this.#ranges[this.ids[i] as number] as number) / INT8_MAX);
-      const found = distanceOf(fround(fround(this.#sums[i] as number) * fround(scale * range)));
+      const found = cosineToDistance(
+        fround(fround(this.#integerResults[i] as number) * fround(scale * range)),
+      );
       this.distances[i] = Math.max(found, 0);
     }
   }
 
   #compareBits(count: number): void {
-    this.#run('differingBits', compareBits, count);
+    this.#runKernel('differingBits', compareBits, count);
     for (let i = 0; i < count; i++)
-      this.distances[i] = fround(((this.#sums[i] as number) * 2) / this.dimension);
+      this.distances[i] = fround(((this.#integerResults[i] as number) * 2) / this.dimension);
   }
 
-  #comparison(count: number) {
+  #kernelArgs(count: number) {
     return {
       buffer: this.#bytes.buffer as ArrayBuffer,
-      query: this.#queryAt,
-      rows: this.#rowAt(0),
+      queryOffset: this.#activeQueryOffset,
+      rowsOffset: this.#rowOffset(0),
       stride: this.#stride,
-      length: this.#size.length,
+      length: this.#rowSize.totalBytes,
       ids: this.ids,
-      results: this.precision === 'float' ? this.#floatSums : this.#sums,
+      results: this.quantization === 'float' ? this.#floatResults : this.#integerResults,
       count,
     };
   }
 
   /** Quantizes a unit vector, stores it at byte offset `at`, and returns its largest absolute component. */
-  #write(at: number, unit: Float32Array): number {
+  #writeQuantized(at: number, unit: Float32Array): number {
     const { buffer } = this.#bytes;
-    if (this.precision === 'bit') {
+    if (this.quantization === 'bit') {
       this.#bytes.fill(0, at, at + this.#stride);
       for (let i = 0; i < unit.length; i++)
         if ((unit[i] as number) > 0) (this.#bytes[at + (i >> 3)] as number) |= 1 << (i & 7);
@@ -223,31 +241,32 @@ export class VectorRows {
     let range = 0;
     for (let i = 0; i < unit.length; i++)
       if (Math.abs(unit[i] as number) > range) range = Math.abs(unit[i] as number);
-    if (this.precision === 'float') new Float32Array(buffer, at, unit.length).set(unit);
+    if (this.quantization === 'float') new Float32Array(buffer, at, unit.length).set(unit);
     else {
       const scale = range === 0 ? 0 : fround(INT8_MAX / range);
       const row = new Int8Array(buffer, at, unit.length);
-      for (let i = 0; i < unit.length; i++) row[i] = rounded(fround((unit[i] as number) * scale));
+      for (let i = 0; i < unit.length; i++)
+        row[i] = roundHalfAwayFromZero(fround((unit[i] as number) * scale));
     }
     return range;
   }
 
-  #rowAt(row: number): number {
-    return this.#query + (row + 1) * this.#stride;
+  #rowOffset(row: number): number {
+    return this.#querySlotOffset + (row + 1) * this.#stride;
   }
 
-  #end(count: number): number {
-    return this.#rowAt(count);
+  #bytesNeededFor(count: number): number {
+    return this.#rowOffset(count);
   }
 
-  #begin(): number {
+  #allocateRow(): number {
     this.reserve(this.#count + 1);
     return this.#count++;
   }
 
   /** Allocates room for `count` rows. @throws RangeError if memory runs out, leaving the rows unchanged */
   reserve(count: number): void {
-    const needed = this.#end(count);
+    const needed = this.#bytesNeededFor(count);
     if (count > this.#ranges.length) {
       const ranges = new Float32Array(Math.max(count, this.#ranges.length * 2));
       ranges.set(this.#ranges);
@@ -258,34 +277,36 @@ export class VectorRows {
     if (this.#kernel !== undefined) {
       const { memory } = this.#kernel;
       memory.grow(pages - memory.buffer.byteLength / PAGE_BYTES);
-      this.#view(memory.buffer);
+      this.#createViews(memory.buffer);
       return;
     }
     this.#kernel = needed > MAX_NON_WASM_BYTES ? makeKernel(pages) : undefined;
-    this.#use(this.#kernel?.memory.buffer ?? new ArrayBuffer(Math.max(needed, this.#bytes.length * 2)));
+    this.#switchBuffer(
+      this.#kernel?.memory.buffer ?? new ArrayBuffer(Math.max(needed, this.#bytes.length * 2)),
+    );
   }
 
   /** Switches to a new buffer, and copies the old contents into it. */
-  #use(buffer: ArrayBuffer): void {
+  #switchBuffer(buffer: ArrayBuffer): void {
     const before = this.#bytes;
-    this.#view(buffer);
+    this.#createViews(buffer);
     if (before !== undefined) this.#bytes.set(before);
   }
 
-  #view(buffer: ArrayBuffer): void {
+  #createViews(buffer: ArrayBuffer): void {
     this.#bytes = new Uint8Array(buffer);
-    this.ids = new Int32Array(buffer, 0, this.batch);
-    this.#sums = new Int32Array(buffer, this.batch * 4, this.batch);
-    this.#floatSums = new Float32Array(buffer, this.batch * 4, this.batch);
+    this.ids = new Int32Array(buffer, 0, this.batchSize);
+    this.#integerResults = new Int32Array(buffer, this.batchSize * 4, this.batchSize);
+    this.#floatResults = new Float32Array(buffer, this.batchSize * 4, this.batchSize);
   }
 }
 
 /** Rounds halves away from zero, like C's `roundf`. NaN becomes 0 when it is stored. */
-function rounded(value: number): number {
+function roundHalfAwayFromZero(value: number): number {
   return value < 0 ? -Math.floor(0.5 - value) : Math.floor(value + 0.5);
 }
 
-function distanceOf(cosine: number): number {
+function cosineToDistance(cosine: number): number {
   const distance = fround(1 - cosine);
   return Number.isNaN(distance) ? Number.POSITIVE_INFINITY : distance;
 }

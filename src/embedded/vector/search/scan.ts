@@ -7,30 +7,30 @@ import type { VectorRows } from './rows.ts';
 /** Returns the `effort` nearest rows. Ties are broken by `orderOf`. */
 export function scanRows(
   vectors: VectorRows,
-  { effort, accepts }: Pick<SearchOptions, 'effort' | 'accepts'>,
+  { ef, accepts }: Pick<SearchOptions, 'ef' | 'accepts'>,
   orderOf: (row: number) => number,
 ): NearestRows {
   const distances = new Float64Array(vectors.count).fill(Number.NaN);
   /** The best rows so far. Distances are negated, so the farthest is on top. */
   const best = new DistanceHeap();
-  for (let start = 0; start < vectors.count; start += vectors.batch) {
-    const count = Math.min(vectors.batch, vectors.count - start);
+  for (let start = 0; start < vectors.count; start += vectors.batchSize) {
+    const count = Math.min(vectors.batchSize, vectors.count - start);
     for (let i = 0; i < count; i++) vectors.ids[i] = start + i;
-    vectors.compare(count);
+    vectors.computeDistances(count);
     for (let i = 0; i < count; i++) {
       const distance = vectors.distances[i] as number;
-      if (best.size >= effort && distance > -best.distance) continue;
+      if (best.size >= ef && distance > -best.topDistance) continue;
       if (accepts !== undefined && !accepts(start + i)) continue;
       distances[start + i] = distance;
       best.push(-distance, start + i);
-      if (best.size > effort) best.pop();
+      if (best.size > ef) best.pop();
     }
   }
-  const farthest = -best.distance;
+  const farthest = -best.topDistance;
   const rows: number[] = [];
   for (const [row, distance] of distances.entries()) if (distance <= farthest) rows.push(row);
   rows.sort((a, b) => compare(distances[a] as number, distances[b] as number) || orderOf(a) - orderOf(b));
-  rows.length = Math.min(rows.length, effort);
+  rows.length = Math.min(rows.length, ef);
   return { rows, distances: rows.map((row) => distances[row] as number) };
 }
 

@@ -37,8 +37,8 @@ function square(vector: Float32Array, at: number): number {
 
 /** A matrix that reduces vectors to fewer dimensions while roughly preserving their angles. */
 export interface Projection {
-  readonly inputs: number;
-  /** The matrix in row-major order, with one row of `inputs` factors for each output dimension. */
+  readonly inputDimension: number;
+  /** The matrix in row-major order, with one row of `inputDimension` factors for each output dimension. */
   readonly matrix: Float32Array;
 }
 
@@ -46,16 +46,16 @@ export interface Projection {
  * Builds the same projection as Redis: a Hadamard matrix, in which an entry is negative if `row & column` has an odd
  * number of set bits.
  */
-export function makeProjection(inputs: number, outputs: number): Projection {
-  const factor = fround(1 / sqrt(inputs));
-  const matrix = new Float32Array(inputs * outputs);
+export function makeProjection(inputDimension: number, outputs: number): Projection {
+  const factor = fround(1 / sqrt(inputDimension));
+  const matrix = new Float32Array(inputDimension * outputs);
   for (let row = 0, at = 0; row < outputs; row++)
-    for (let column = 0; column < inputs; column++)
-      matrix[at++] = hasEvenBits(row & column) ? factor : -factor;
-  return { inputs, matrix };
+    for (let column = 0; column < inputDimension; column++)
+      matrix[at++] = hasEvenParity(row & column) ? factor : -factor;
+  return { inputDimension, matrix };
 }
 
-function hasEvenBits(value: number): boolean {
+function hasEvenParity(value: number): boolean {
   let folded = value ^ (value >>> 16);
   folded ^= folded >>> 8;
   folded ^= folded >>> 4;
@@ -63,10 +63,10 @@ function hasEvenBits(value: number): boolean {
   return ((0x6996 >>> (folded & 15)) & 1) === 0;
 }
 
-export function project({ inputs, matrix }: Projection, vector: Float32Array): Float32Array {
-  return new Float32Array(matrix.length / inputs).map((_, row) => {
+export function project({ inputDimension, matrix }: Projection, vector: Float32Array): Float32Array {
+  return new Float32Array(matrix.length / inputDimension).map((_, row) => {
     let sum = 0;
-    for (let column = 0, at = row * inputs; column < inputs; column++, at++)
+    for (let column = 0, at = row * inputDimension; column < inputDimension; column++, at++)
       sum = fround(sum + fround((matrix[at] as number) * (vector[column] as number)));
     return sum;
   });

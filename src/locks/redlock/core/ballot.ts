@@ -9,16 +9,23 @@ import type { World } from '../../../base/world.ts';
 import type { Quorum } from './quorum.ts';
 import {
   askedInstances,
+  createRound,
   DECIDE,
   isHeldByOther,
   NO_EFFECTS,
-  openRound,
   type Round,
   type RoundEffect,
   type RoundEvent,
   stepRound,
 } from './round.ts';
-import { driftMs, earliestGrantTime, elapsedMs, type Lease, MIN_VALIDITY_MS, momentOf } from './validity.ts';
+import {
+  driftMs,
+  earliestGrantTime,
+  elapsedMs,
+  type Lease,
+  MIN_VALIDITY_MS,
+  readClocks,
+} from './validity.ts';
 import type { Vote } from './vote.ts';
 
 /** The safety measures of a round. Tests turn them off one by one to show that each is needed. */
@@ -40,7 +47,7 @@ export interface BallotRules {
   readonly safeguards: RoundSafeguards;
 }
 
-export interface BallotTerms {
+export interface BallotParams {
   readonly ttlMs: number;
   readonly minValidityMs: number;
   /** True when acquiring a lock, whose grants are released if the round is lost. False when extending one. */
@@ -67,21 +74,21 @@ export class Ballot {
   /** How long it took to decide the round. */
   tookMs = 0;
   readonly #rules: BallotRules;
-  readonly #terms: BallotTerms;
+  readonly #params: BallotParams;
   #lease: Lease;
   /** The instances that granted `#token` before the reducer took over. */
-  readonly #granted: number[] = [];
+  readonly #grantingInstances: number[] = [];
   #token = 0;
   #isOver = false;
   #round: Round | undefined;
 
   /** Starts the lease, so create the ballot before the first request is sent. */
-  constructor(rules: BallotRules, terms: BallotTerms) {
+  constructor(rules: BallotRules, terms: BallotParams) {
     const { ttlMs, minValidityMs, givesBack } = terms;
     const { validity, protectedTtlMs } = rules.safeguards;
     this.#rules = rules;
-    this.#terms = terms;
-    this.#lease = { since: momentOf(rules.settings.world), ttlMs, driftMs: driftOf(rules, ttlMs) };
+    this.#params = terms;
+    this.#lease = { since: readClocks(rules.settings.world), ttlMs, driftMs: driftOf(rules, ttlMs) };
     const validMs = ttlMs - this.#lease.driftMs - Math.max(minValidityMs, MIN_VALIDITY_MS);
     // An instance may restart right after its grant. A lock that outlasts the grace period must be reclaimed there before
     // that period ends, so the round may take at most half of it.
@@ -95,13 +102,13 @@ export class Ballot {
   }
 
   get elapsedMs(): number {
-    return elapsedMs(this.#lease.since, momentOf(this.#rules.settings.world));
+    return elapsedMs(this.#lease.since, readClocks(this.#rules.settings.world));
   }
 
   /** A round that was won becomes `lost` when its lock ends. */
   get phase(): Round['phase'] {
     if (this.#round !== undefined) return this.#round.phase;
-    if (this.#granted.length < this.#rules.quorum.votes) return 'voting';
+    if (this.#grantingInstances.length < this.#rules.quorum.votes) return 'voting';
     return this.#isOver ? 'lost' : 'won';
   }
 
@@ -117,18 +124,18 @@ export class Ballot {
 
   /** Whether every instance that was asked has granted the lock, and no request is left in flight. */
   get isUnanimous(): boolean {
-    return this.#round === undefined && this.#granted.length === this.#terms.asked.length;
+    return this.#round === undefined && this.#grantingInstances.length === this.#params.asked.length;
   }
 
   /** The reducer's state. Reading it ends the fast path. */
   get round(): Round {
-    this.#round ??= this.#replay();
+    this.#round ??= this.#replayIntoReducer();
     return this.#round;
   }
 
   /** Counts an instance's answer to the round's request. */
   count(instance: number, vote: Vote): readonly RoundEffect[] {
-    const granted = this.#granted;
+    const granted = this.#grantingInstances;
     const isEqualGrant =
       vote.kind === 'granted' &&
       (granted.length === 0 || (vote.token === this.#token && !granted.includes(instance)));
@@ -173,7 +180,7 @@ export class Ballot {
     const [first] = grants.values();
     const same = [...grants].filter(([, { token }]) => token === first?.token);
     if (!states.every((state) => state.kind === 'spare' || isHeldByOther(state))) return undefined;
-    const { ttlMs, minValidityMs } = this.#terms;
+    const { ttlMs, minValidityMs } = this.#params;
     const asked = askedInstances(this.round);
     const ballot = new Ballot(this.#rules, { ttlMs, minValidityMs, givesBack: true, asked });
     const { lease } = ballot;
@@ -188,26 +195,27 @@ export class Ballot {
     for (const [instance, { token }] of same) ballot.count(instance, { kind: 'granted', token });
     if (ballot.phase !== 'won') return undefined;
     for (const [instance, state] of states.entries())
-      if (state.kind === 'against' && !ballot.#granted.includes(instance)) ballot.count(instance, state.vote);
+      if (state.kind === 'against' && !ballot.#grantingInstances.includes(instance))
+        ballot.count(instance, state.vote);
     return ballot;
   }
 
-  #replay(): Round {
+  #replayIntoReducer(): Round {
     const { safeguards, quorum } = this.#rules;
     const { instances, votes } = quorum;
     const releases = safeguards.releaseOnAll ? 'all' : 'granted';
-    const givesBack = this.#terms.givesBack ? releases : 'nothing';
-    let round = openRound({ instances, votes, budgetMs: this.budgetMs, givesBack }, this.#spares());
+    const givesBack = this.#params.givesBack ? releases : 'nothing';
+    let round = createRound({ instances, votes, budgetMs: this.budgetMs, givesBack }, this.#spareInstances());
     const vote: Vote = { kind: 'granted', token: this.#token };
-    for (const instance of this.#granted)
+    for (const instance of this.#grantingInstances)
       [round] = stepRound(round, { kind: 'vote', instance, vote, elapsedMs: 0 });
     return this.#isOver ? stepRound(round, { kind: 'over' })[0] : round;
   }
 
-  #spares(): readonly number[] {
+  #spareInstances(): readonly number[] {
     const spares: number[] = [];
     for (let instance = 0; instance < this.#rules.quorum.instances; instance++)
-      if (!this.#terms.asked.includes(instance)) spares.push(instance);
+      if (!this.#params.asked.includes(instance)) spares.push(instance);
     return spares;
   }
 }

@@ -2,12 +2,12 @@
  * Builds the keys and arguments of a script call: a *head* that is the same for every call of the script, followed by
  * the batched requests. The head carries the options, and everything in which tidelock/node-redlock differs.
  */
-import { type Layout, witnessKey } from './key.ts';
+import { type KeyLayout, witnessKey } from './key.ts';
 import type { CallArguments, Request } from './request.ts';
 import type { RestartDetection, RestartPolicy } from './restart-check.ts';
 
 /** The keys and arguments that begin every call of a script, and how to treat its reply. */
-export interface CallHead {
+export interface CallPrefix {
   /**
    * The keys before those of the requests: the record, the record and its witness, or none. `any` is for a script that
    * doesn't read its first key, so that a cluster needn't find the record.
@@ -24,13 +24,13 @@ export interface CallHead {
   readonly isUnbatched?: boolean;
 }
 
-export type CallHeads = Readonly<Record<Request['script'], CallHead>>;
+export type CallPrefixes = Readonly<Record<Request['script'], CallPrefix>>;
 
 /** Returns the heads for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
-export type HeadsByDetection = (sign: RestartDetection) => CallHeads;
+export type PrefixesByDetection = (sign: RestartDetection) => CallPrefixes;
 
-export interface HeadOptions {
-  readonly layout: Layout;
+export interface CallPrefixOptions {
+  readonly layout: KeyLayout;
   readonly policy: RestartPolicy;
   readonly counterIdleMs: number;
   readonly tombstoneMs: number;
@@ -39,21 +39,21 @@ export interface HeadOptions {
 }
 
 /** Returns the arguments of part/head.lua. */
-export function layoutArgsOf({ database, names }: Layout): readonly string[] {
+export function layoutArgsOf({ database, names }: KeyLayout): readonly string[] {
   return [String(database ?? ''), names];
 }
 
 /** @param publish the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster */
-export function headsOf(options: HeadOptions, publish: string): HeadsByDetection {
+export function createCallPrefixes(options: CallPrefixOptions, publish: string): PrefixesByDetection {
   const { policy, onDiskWithinMs } = options;
   const layout = layoutArgsOf(options.layout);
   const usesRunId = policy.mode === 'record' || policy.mode === 'run-id';
-  const recovery: CallHead = {
+  const recovery: CallPrefix = {
     keys: 'record',
     args: [...layout, usesRunId ? 'run-id' : ''],
     isUnbatched: true,
   };
-  const build = (sign: RestartDetection): CallHeads => {
+  const build = (sign: RestartDetection): CallPrefixes => {
     const args = [...layout, sign, String(policy.graceMs), String(options.counterIdleMs)];
     const followUp = { keys: 'witness', args, isVote: true, onDiskWithinMs } as const;
     const vote = { ...followUp, needsCheck: true };
@@ -79,12 +79,12 @@ export function headsOf(options: HeadOptions, publish: string): HeadsByDetection
       schedule: { args: [], onDiskWithinMs, isUnbatched: true },
     };
   };
-  const built: { [Each in RestartDetection]?: CallHeads } = {};
+  const built: { [Each in RestartDetection]?: CallPrefixes } = {};
   return (sign) => (built[sign] ??= build(sign));
 }
 
 /** Builds the keys and arguments of a call. @param first the first key, if the head has one */
-export function buildCallArguments(request: Request, head: CallHead, first: string): CallArguments {
+export function buildCallArguments(request: Request, head: CallPrefix, first: string): CallArguments {
   const keys = head.keys === 'witness' ? [first, witnessKey(first)] : head.keys ? [first] : NO_KEYS;
   return { head, keys: concat(keys, request.keys), args: concat(head.args, request.args) };
 }

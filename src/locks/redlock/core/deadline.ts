@@ -5,7 +5,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { Ballot } from './ballot.ts';
-import { type Lease, MIN_VALIDITY_MS, momentOf, remainingMs } from './validity.ts';
+import { type Lease, MIN_VALIDITY_MS, readClocks, remainingMs } from './validity.ts';
 
 export class Deadline {
   readonly #world: World;
@@ -25,7 +25,7 @@ export class Deadline {
   /** The time for which the lock is still held. Once it has been 0, it stays 0. */
   get remainingMs(): number {
     if (this.#hasEnded) return 0;
-    const leftMs = remainingMs(this.#lease, momentOf(this.#world));
+    const leftMs = remainingMs(this.#lease, readClocks(this.#world));
     this.#hasEnded = leftMs < MIN_VALIDITY_MS;
     return this.#hasEnded ? 0 : leftMs;
   }
@@ -36,12 +36,12 @@ export class Deadline {
    */
   extend(ballot: Ballot): boolean {
     if (this.remainingMs === 0 || ballot.phase !== 'won') return false;
-    const now = momentOf(this.#world);
+    const now = readClocks(this.#world);
     if (remainingMs(ballot.lease, now) > remainingMs(this.#lease, now)) this.#lease = ballot.lease;
     return true;
   }
 
-  end(): void {
+  expire(): void {
     this.#hasEnded = true;
   }
 }

@@ -7,7 +7,7 @@ import { hashTagOf, SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { slotOf } from '../../../client/hash-slot.ts';
 
 /** Where a quorum stores its locks. This is all that differs between `Redlock` and tidelock/node-redlock in Redis. */
-export interface Layout {
+export interface KeyLayout {
   /** `plain` if a lock's key is the caller's own name, which may also name the caller's data or channel. */
   readonly names: 'prefixed' | 'plain';
   /** The database that the scripts select. By default, they use the connection's. */
@@ -58,7 +58,7 @@ export function parseLockKey(prefix: string, key: string): { name: string; slot?
  * Returns the key of an instance's record, the hash in which check.lua tracks restarts. On a cluster, `tag` is the hash
  * tag that selects the record's slot.
  */
-export function recordKey(prefix: string, tag?: string): string {
+export function restartRecordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
 
@@ -92,7 +92,7 @@ export class SlotRecords {
   }
 
   /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */
-  beside(key: string): string {
+  recordKeyInSlotOf(key: string): string {
     return this.#recordKeyOfSlot(this.slotOf(key));
   }
 
@@ -101,7 +101,7 @@ export class SlotRecords {
   }
 
   #recordKeyOfSlot(slot: number): string {
-    return recordKey(this.#prefix, this.tagOf(slot));
+    return restartRecordKey(this.#prefix, this.tagOf(slot));
   }
 
   /**

@@ -28,22 +28,22 @@ import { tokenAt } from './token-clock.ts';
 
 /** The state of an instance's record. */
 export type RecordState =
-  | { readonly kind: 'voting'; readonly high: number; readonly begunWith: readonly string[] }
-  | { readonly kind: 'amnesiac'; readonly nowMs: number; readonly mark: string }
-  | { readonly kind: 'quarantined'; readonly leftMs: number; readonly high: number }
+  | { readonly kind: 'voting'; readonly high: number; readonly bootstrapMarkers: readonly string[] }
+  | { readonly kind: 'amnesiac'; readonly nowMs: number; readonly marker: string }
+  | { readonly kind: 'quarantined'; readonly remainingMs: number; readonly high: number }
   | { readonly kind: 'unrecovered'; readonly untilMs: number; readonly high: number }
   /** The instance didn't reply, or replied with `error`. */
   | { readonly kind: 'silent'; readonly error?: string };
 
 /** A state change to apply to one instance's record (see admit.lua). */
 export type RecoveryStep = { readonly instance: number } & (
-  | { readonly step: 'bootstrap'; readonly reach: number; readonly marks: readonly string[] }
+  | { readonly step: 'bootstrap'; readonly initialCounter: number; readonly markers: readonly string[] }
   | { readonly step: 'quarantine'; readonly ms: number }
-  | { readonly step: 'recover'; readonly reach: number; readonly untilMs: number }
+  | { readonly step: 'recover'; readonly initialCounter: number; readonly untilMs: number }
 );
 
 /** The inputs of `planRecovery`, other than the current states. */
-export interface RecoveryView {
+export interface RecoveryInputs {
   readonly quorum: Quorum;
   /** The states from the previous read. */
   readonly earlier?: readonly RecordState[];
@@ -52,24 +52,26 @@ export interface RecoveryView {
    * Returns the time at which an instance's grace period ended, provided that the client knew this before it read the
    * states. Otherwise returns undefined.
    */
-  readonly endedMs: (instance: number) => number | undefined;
+  readonly graceEndedAtMs: (instance: number) => number | undefined;
 }
 
 /** Decides the recovery steps from the states of all instances. */
-export function planRecovery(states: readonly RecordState[], view: RecoveryView): readonly RecoveryStep[] {
-  if (states.every(hasNoRecord)) return bootstrap(states, view.earlier ?? []);
+export function planRecovery(states: readonly RecordState[], view: RecoveryInputs): readonly RecoveryStep[] {
+  if (states.every(hasNoRecord)) return planBootstrap(states, view.earlier ?? []);
   const hasRecord = states.some(({ kind }) => kind !== 'amnesiac' && kind !== 'silent');
   return states.flatMap((state, instance): readonly RecoveryStep[] => {
     if (state.kind === 'amnesiac') {
       if (!hasRecord) return [];
-      return [bootstrapMissed(states, instance, state.mark) ?? quarantine(instance, view.quarantineMs)];
+      return [
+        planMissedBootstrap(states, instance, state.marker) ?? planQuarantine(instance, view.quarantineMs),
+      ];
     }
-    if (state.kind !== 'unrecovered' || view.endedMs(instance) !== state.untilMs) return [];
+    if (state.kind !== 'unrecovered' || view.graceEndedAtMs(instance) !== state.untilMs) return [];
     const reach = highestRecoveredToken(states, view);
     const { untilMs } = state;
     return reach === undefined
       ? []
-      : [{ instance, step: 'recover', reach: Math.max(reach, tokenAt(untilMs)), untilMs }];
+      : [{ instance, step: 'recover', initialCounter: Math.max(reach, tokenAt(untilMs)), untilMs }];
   });
 }
 
@@ -84,14 +86,14 @@ export function hasNoRecord(state: RecordState): state is EmptyRecordState {
  * first tokens agree. That value comes from the latest of their clocks. A larger value would be unsafe: if the
  * quorum soon lost all its data, its counters would restart from the clock, below tokens that it had already granted.
  */
-function bootstrap(
+function planBootstrap(
   states: readonly EmptyRecordState[],
   earlier: readonly RecordState[],
 ): readonly RecoveryStep[] {
   if (!hasUnchangedMarkers(states, earlier)) return [];
-  const marks = states.map(({ mark }) => mark);
-  const reach = tokenAt(Math.max(...states.map(({ nowMs }) => nowMs)));
-  return marks.map((_, instance) => ({ instance, step: 'bootstrap', reach, marks }));
+  const markers = states.map(({ marker }) => marker);
+  const initialCounter = tokenAt(Math.max(...states.map(({ nowMs }) => nowMs)));
+  return markers.map((_, instance) => ({ instance, step: 'bootstrap', initialCounter, markers }));
 }
 
 /**
@@ -102,9 +104,9 @@ export function hasUnchangedMarkers(
   states: readonly EmptyRecordState[],
   earlier: readonly RecordState[],
 ): boolean {
-  return states.every(({ mark }, instance) => {
+  return states.every(({ marker }, instance) => {
     const before = earlier[instance];
-    return before !== undefined && hasNoRecord(before) && before.mark === mark;
+    return before !== undefined && hasNoRecord(before) && before.marker === marker;
   });
 }
 
@@ -112,22 +114,22 @@ export function hasUnchangedMarkers(
  * Plans the initialisation of an instance that was missed when the quorum was first initialised. This is safe if
  * another instance's record lists this instance's marker, which proves that this instance hasn't changed since then.
  */
-function bootstrapMissed(
+function planMissedBootstrap(
   states: readonly RecordState[],
   instance: number,
   mark: string,
 ): RecoveryStep | undefined {
   for (const one of states)
-    if (one.kind === 'voting' && one.begunWith.includes(mark))
-      return { instance, step: 'bootstrap', reach: one.high, marks: one.begunWith };
+    if (one.kind === 'voting' && one.bootstrapMarkers.includes(mark))
+      return { instance, step: 'bootstrap', initialCounter: one.high, markers: one.bootstrapMarkers };
   return undefined;
 }
 
-function quarantine(instance: number, ms: number): RecoveryStep {
+function planQuarantine(instance: number, ms: number): RecoveryStep {
   return { instance, step: 'quarantine', ms };
 }
 
-function highestRecoveredToken(states: readonly RecordState[], view: RecoveryView): number | undefined {
+function highestRecoveredToken(states: readonly RecordState[], view: RecoveryInputs): number | undefined {
   const count = (kind: RecordState['kind']) => states.filter((state) => state.kind === kind).length;
   const isEnough =
     count('voting') >= readQuorumOf(view.quorum) ||
@@ -139,30 +141,30 @@ function highestRecoveredToken(states: readonly RecordState[], view: RecoveryVie
 export function argsOf(step: RecoveryStep): readonly string[] {
   switch (step.step) {
     case 'bootstrap':
-      return [step.step, String(step.reach), step.marks.join(' ')];
+      return [step.step, String(step.initialCounter), step.markers.join(' ')];
     case 'quarantine':
       return [step.step, '0', String(step.ms)];
     case 'recover':
-      return [step.step, String(step.reach), String(step.untilMs)];
+      return [step.step, String(step.initialCounter), String(step.untilMs)];
   }
 }
 
 /** Parses an answer of inspect.lua. */
-export function readState(answer: unknown): RecordState {
+export function parseRecordState(answer: unknown): RecordState {
   if (isError(answer)) return { kind: 'silent', error: answer.message };
   if (!Array.isArray(answer)) return { kind: 'silent' };
   const [first, second] = [numberOf(answer[1]), numberOf(answer[2])];
   switch (textOf(answer[0])) {
     case 'voting':
       return Number.isFinite(first)
-        ? { kind: 'voting', high: first, begunWith: answer.slice(2).map((mark) => textOf(mark) ?? '') }
+        ? { kind: 'voting', high: first, bootstrapMarkers: answer.slice(2).map((mark) => textOf(mark) ?? '') }
         : { kind: 'silent' };
     case 'amnesiac':
       return Number.isFinite(first)
-        ? { kind: 'amnesiac', nowMs: first, mark: textOf(answer[2]) ?? '' }
+        ? { kind: 'amnesiac', nowMs: first, marker: textOf(answer[2]) ?? '' }
         : { kind: 'silent' };
     case 'quarantined':
-      return { kind: 'quarantined', leftMs: first, high: second };
+      return { kind: 'quarantined', remainingMs: first, high: second };
     case 'unrecovered':
       return Number.isFinite(first + second)
         ? { kind: 'unrecovered', untilMs: first, high: second }

@@ -12,7 +12,7 @@ import { textOf } from '../../../client/normalise-reply.ts';
 export type Answer = number | readonly string[];
 
 /** The error message after this keyword is a single field, even if it contains spaces. */
-const BROKEN = 'broken ';
+const ERROR_REPLY_PREFIX = 'broken ';
 const NUMBER = /^\d+$/;
 
 /**
@@ -29,5 +29,7 @@ export function parseAnswers(reply: unknown, expected: readonly number[]): reado
 
 function parseAnswer(line: string): Answer {
   if (NUMBER.test(line)) return Number(line);
-  return line.startsWith(BROKEN) ? [BROKEN.trimEnd(), line.slice(BROKEN.length)] : line.split(' ');
+  return line.startsWith(ERROR_REPLY_PREFIX)
+    ? [ERROR_REPLY_PREFIX.trimEnd(), line.slice(ERROR_REPLY_PREFIX.length)]
+    : line.split(' ');
 }

@@ -34,7 +34,7 @@ export interface Request {
 /** All keys and arguments of one call. */
 export interface CallArguments {
   /**
-   * The CallHead, which holds the keys and arguments that the call begins with. Two heads are compared by object
+   * The CallPrefix, which holds the keys and arguments that the call begins with. Two heads are compared by object
    * identity.
    */
   readonly head: object;
@@ -73,18 +73,18 @@ export function acquireRequest(claim: Claim, ttlMs: number, hint: number): Reque
  * @param token 0 to get a new token, or the lock's existing token when copying the lock to an instance that doesn't
  * have it yet
  */
-export function shareRequest(claim: Claim, ttlMs: number, hint: number, token = 0): Request {
+export function readLockRequest(claim: Claim, ttlMs: number, hint: number, token = 0): Request {
   return {
     script: 'share',
     keys: allKeys(claim),
-    args: [...sizeAndValue(claim), String(ttlMs), String(hint), String(token)],
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(hint), String(token)],
   };
 }
 
 /**
  * Tells an instance that a writer is waiting, so that it admits no new readers for `ms`. With 0, it admits them again.
  */
-export function wantRequest(resources: readonly ResourceKeys[], ms: number): Request {
+export function writerWaitingRequest(resources: readonly ResourceKeys[], ms: number): Request {
   return {
     script: 'want',
     keys: resources.map(({ lock }) => lock),
@@ -93,7 +93,7 @@ export function wantRequest(resources: readonly ResourceKeys[], ms: number): Req
 }
 
 /** Asks how long each of these locks will still be held. */
-export function lookRequest(resources: readonly ResourceKeys[]): Request {
+export function remainingTtlRequest(resources: readonly ResourceKeys[]): Request {
   return { script: 'look', keys: resources.map(({ lock }) => lock), args: [String(resources.length)] };
 }
 
@@ -115,19 +115,19 @@ export function queueRequest(
 }
 
 export function joinRequest(claim: Claim, ttlMs: number, token: number): Request {
-  if (claim.mode === 'shared') return shareRequest(claim, ttlMs, token, token);
+  if (claim.mode === 'shared') return readLockRequest(claim, ttlMs, token, token);
   return {
     script: 'join',
     keys: allKeys(claim),
-    args: [...sizeAndValue(claim), String(ttlMs), String(token)],
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(token)],
   };
 }
 
-export function raiseRequest(claim: Claim, token: number): Request {
+export function raiseTokenRequest(claim: Claim, token: number): Request {
   return {
     script: 'raise',
     keys: claim.resources.flatMap(({ lock, counter }) => [lock, counter]),
-    args: [...sizeAndValue(claim), String(token)],
+    args: [...resourceCountAndValue(claim), String(token)],
   };
 }
 
@@ -146,7 +146,7 @@ export function extendRequest(
   return {
     script: 'extend',
     keys: allKeys(claim),
-    args: [...sizeAndValue(claim), String(ttlMs), String(token), claim.mode ?? 'exclusive', action],
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(token), claim.mode ?? 'exclusive', action],
   };
 }
 
@@ -172,7 +172,7 @@ export interface QueuePosition {
   readonly ticket: number;
   readonly client: string;
   /** The value of the client's previous request, which this one replaces. */
-  readonly previous: string;
+  readonly previousValue: string;
 }
 
 /**
@@ -183,7 +183,14 @@ export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Qu
   return {
     script: 'wait',
     keys: allKeys(claim, true),
-    args: [claim.value, String(ttlMs), String(hint + 1), String(place.ticket), place.client, place.previous],
+    args: [
+      claim.value,
+      String(ttlMs),
+      String(hint + 1),
+      String(place.ticket),
+      place.client,
+      place.previousValue,
+    ],
   };
 }
 
@@ -200,7 +207,7 @@ export function gatherRequest(
   return {
     script: 'gather',
     keys: [...allKeys(claim), ...claim.resources.map(({ queue }) => queue)],
-    args: [...sizeAndValue(claim), String(ttlMs), String(hint + 1), String(ticket), reservation],
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(hint + 1), String(ticket), reservation],
   };
 }
 
@@ -219,7 +226,13 @@ export function adoptRequest(
       ...allKeys(claim),
       ...claim.resources.map(({ tombstone }) => tombstone + stripLabel(sender.value)),
     ],
-    args: [...sizeAndValue(claim), String(ttlMs), sender.value, String(sender.token), String(tombstoneMs)],
+    args: [
+      ...resourceCountAndValue(claim),
+      String(ttlMs),
+      sender.value,
+      String(sender.token),
+      String(tombstoneMs),
+    ],
   };
 }
 
@@ -234,7 +247,7 @@ export function scheduleRequest(key: string, periodMs: number, nextDue = 'read')
 }
 
 /** The recipients of a release notification: the lock's waiters, or `nobody` for a claim that never became a lock. */
-export type Audience = 'waiters' | 'nobody';
+export type ReleaseAudience = 'waiters' | 'nobody';
 
 /**
  * Releases a lock on one instance.
@@ -242,7 +255,12 @@ export type Audience = 'waiters' | 'nobody';
  * @param revokedMs if the caller isn't the holder, how long the holder may still rely on the lock. It can't reclaim it
  * meanwhile, nor before the lock would have expired
  */
-export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number, revokedMs = 0): Request {
+export function releaseRequest(
+  claim: Claim,
+  audience: ReleaseAudience,
+  ttlMs: number,
+  revokedMs = 0,
+): Request {
   return {
     script: 'release',
     keys: allKeys(claim, true),
@@ -298,6 +316,6 @@ function stripLabel(value: string): string {
   return labelAt < 0 ? value : value.slice(0, labelAt);
 }
 
-function sizeAndValue({ resources, value }: Claim): readonly [string, string] {
+function resourceCountAndValue({ resources, value }: Claim): readonly [string, string] {
   return [String(resources.length), value];
 }

@@ -9,9 +9,9 @@ import type { Instance, Script } from '../../../client/instance.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
 import { evaluate } from './call.ts';
 import { witnessKey } from './key.ts';
-import { Suspicions } from './suspicions.ts';
+import { SuspectNodeTracker } from './suspicions.ts';
 import { driftMs } from './validity.ts';
-import { unexpectedAnswer } from './vote.ts';
+import { unexpectedReplyError } from './vote.ts';
 
 /** How the lock scripts detect that the server has restarted or changed since the last check (see part/record.lua). */
 export type RestartDetection = 'witness' | 'id' | 'record' | 'nothing';
@@ -33,7 +33,7 @@ export interface RestartPolicy {
 }
 
 /** How long a replaced master may keep accepting writes. After SENTINEL FAILOVER, we measured 11 s. */
-export const OVERLAP_MS = 15_000;
+export const FAILOVER_OVERLAP_MS = 15_000;
 
 /**
  * Turns the options into a policy. Only `restart` can remove a check, and not one that another option asks for. No other
@@ -49,7 +49,7 @@ export function policyOf(
   return { mode, graceMs, overlapMs, isAlone, distrustsNew };
 }
 
-export interface RestartCheckTools {
+export interface RestartCheckContext {
   readonly script: Script;
   /** The arguments of part/head.lua. */
   readonly layoutArgs: readonly string[];
@@ -68,28 +68,28 @@ interface LastCheck {
   readonly id: string;
   readonly since: string;
   /** The number of times that the client had reconnected when the check was made. */
-  readonly reconnects: number;
+  readonly reconnectCount: number;
   /** False while the first check is still looking up facts. */
   readonly isComplete: boolean;
 }
 
 /** The reply of check.lua. */
 export interface CheckResult extends Pick<LastCheck, 'id' | 'since'> {
-  readonly needsFacts: boolean;
-  readonly signs: string;
-  readonly hasBegun: boolean;
+  readonly needsServerInfo: boolean;
+  readonly availableDetections: string;
+  readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
   /** See suspicions.ts. */
   readonly term: string;
   readonly epoch: number;
   /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */
-  readonly policy: string;
+  readonly evictionPolicy: string;
 }
 
 interface RunningCheck {
   readonly done: Promise<Error | undefined>;
   readonly startedAtMs: number;
-  readonly reconnects: number;
+  readonly reconnectCount: number;
 }
 
 /**
@@ -103,12 +103,12 @@ const NO_SERVER_INFO: ServerInfo = ['', ''];
  * The maximum number of times that check.lua is rerun because it has asked for fresh `ServerInfo`. It asks again if the
  * server restarts during a lookup. The last attempt sends empty facts, which check.lua always accepts.
  */
-const MAX_LOOK_UPS = 3;
+const MAX_SERVER_INFO_FETCHES = 3;
 /**
  * A request may wait for a check that is already running, instead of starting a new one, but only if that check began
  * less than this long ago. An older check may never be answered.
  */
-const JOIN_WITHIN_MS = 500;
+const MAX_SHARED_CHECK_AGE_MS = 500;
 /**
  * After a reconnect, this many of a cluster's records are checked immediately. The others are checked on their next
  * use.
@@ -121,39 +121,39 @@ const MIN_SWEEP_INTERVAL_MS = 30_000;
 const INITIAL_DETECTION = { record: 'witness', 'run-id': 'id', disk: 'record', nothing: 'nothing' } as const;
 
 export class RestartCheck {
-  sign: RestartDetection;
+  detection: RestartDetection;
   readonly #instance: Instance;
-  readonly #tools: RestartCheckTools;
+  readonly #context: RestartCheckContext;
   readonly #lastChecks = new Map<string, LastCheck>();
   readonly #running = new Map<string, RunningCheck>();
   /** Records whose first check has been sent. */
-  readonly #used = new Set<string>();
-  readonly #suspicions: Suspicions;
+  readonly #usedRecords = new Set<string>();
+  readonly #suspectNodes: SuspectNodeTracker;
   /** Whether the server had `appendfsync always` when this client last looked. */
-  #isSynced = false;
-  #calls = 0;
-  #usedAtMs: number | undefined;
-  #reconnects = 0;
+  #isFsyncAlways = false;
+  #callCount = 0;
+  #firstUsedAtMs: number | undefined;
+  #reconnectCount = 0;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
-  #knowsPolicy = false;
+  #knowsEvictionPolicy = false;
   #sweptAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(instance: Instance, tools: RestartCheckTools) {
+  constructor(instance: Instance, tools: RestartCheckContext) {
     this.#instance = instance;
-    this.#tools = tools;
-    this.#suspicions = new Suspicions(tools.world);
-    this.sign = INITIAL_DETECTION[tools.policy.mode];
+    this.#context = tools;
+    this.#suspectNodes = new SuspectNodeTracker(tools.world);
+    this.detection = INITIAL_DETECTION[tools.policy.mode];
   }
 
   /**
    * Prepares a call that needs a check. The first check of a record is sent right before it, so that its result usually
    * arrives before the reply.
    */
-  use(record: string): void {
-    if (this.#isSynced && ++this.#calls % REREAD_EVERY_CALLS === 0) void this.check(record, true);
-    if (this.#used.has(record) || this.sign === 'nothing') return;
-    this.#used.add(record);
-    this.#usedAtMs ??= this.#tools.world.monotonicMs();
+  beforeCall(record: string): void {
+    if (this.#isFsyncAlways && ++this.#callCount % REREAD_EVERY_CALLS === 0) void this.check(record, true);
+    if (this.#usedRecords.has(record) || this.detection === 'nothing') return;
+    this.#usedRecords.add(record);
+    this.#firstUsedAtMs ??= this.#context.world.monotonicMs();
     void this.check(record);
   }
 
@@ -161,21 +161,24 @@ export class RestartCheck {
    * Whether a reply may count as a vote. That requires that the script has found the server unchanged since a check, and
    * that this client has checked the record on its current connection.
    */
-  trusts(record: string, reply: unknown): boolean {
+  isTrustedReply(record: string, reply: unknown): boolean {
     if (reply === 'unchecked' || (typeof reply === 'object' && textOf(reply) === 'unchecked')) return false;
     const seen = this.#lastChecks.get(record);
-    return this.sign === 'nothing' || (seen?.isComplete === true && seen.reconnects === this.#reconnects);
+    return (
+      this.detection === 'nothing' ||
+      (seen?.isComplete === true && seen.reconnectCount === this.#reconnectCount)
+    );
   }
 
   /**
    * Checks the restart records right after a reconnect. If the server needs a grace period, it then starts now instead
    * of at the next lock request.
    */
-  onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
-    this.#reconnects++;
-    this.#suspicions.onReconnect();
-    this.#reconnectedAtMs = this.#tools.world.monotonicMs();
-    if (this.sign !== 'nothing') for (const record of records) void this.check(record);
+  onReconnect(records: readonly string[] = [...this.#usedRecords].slice(-MAX_PROBED_RECORDS)): void {
+    this.#reconnectCount++;
+    this.#suspectNodes.onReconnect();
+    this.#reconnectedAtMs = this.#context.world.monotonicMs();
+    if (this.detection !== 'nothing') for (const record of records) void this.check(record);
   }
 
   /**
@@ -183,19 +186,22 @@ export class RestartCheck {
    * @param rereads whether to read the server's settings again
    */
   check(record: string, rereads = false): Promise<Error | undefined> {
-    const nowMs = this.#tools.world.monotonicMs();
+    const nowMs = this.#context.world.monotonicMs();
     const running = this.#running.get(record);
-    if (running?.reconnects === this.#reconnects && nowMs - running.startedAtMs < JOIN_WITHIN_MS)
+    if (
+      running?.reconnectCount === this.#reconnectCount &&
+      nowMs - running.startedAtMs < MAX_SHARED_CHECK_AGE_MS
+    )
       return running.done;
     const done = this.#run(record, rereads).finally(() => {
       if (this.#running.get(record)?.done === done) this.#running.delete(record);
     });
-    this.#running.set(record, { done, startedAtMs: nowMs, reconnects: this.#reconnects });
+    this.#running.set(record, { done, startedAtMs: nowMs, reconnectCount: this.#reconnectCount });
     return done;
   }
 
   async #run(record: string, rereads: boolean): Promise<Error | undefined> {
-    const reconnects = this.#reconnects;
+    const reconnects = this.#reconnectCount;
     const note = (result: CheckResult) => this.#recordResult(record, result, reconnects);
     const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
     let result = await this.#send(
@@ -203,40 +209,44 @@ export class RestartCheck {
       rereads ? await this.#fetchServerInfo() : canAsk ? undefined : NO_SERVER_INFO,
       note,
     );
-    for (let lookUps = 1; !isError(result) && result.needsFacts && lookUps <= MAX_LOOK_UPS; lookUps++)
+    for (
+      let lookUps = 1;
+      !isError(result) && result.needsServerInfo && lookUps <= MAX_SERVER_INFO_FETCHES;
+      lookUps++
+    )
       result = await this.#send(
         record,
-        lookUps < MAX_LOOK_UPS ? await this.#fetchServerInfo() : NO_SERVER_INFO,
+        lookUps < MAX_SERVER_INFO_FETCHES ? await this.#fetchServerInfo() : NO_SERVER_INFO,
         note,
       );
     if (isError(result)) return result;
-    this.#knowsPolicy = true;
-    if (result.hasBegun) void this.#checkAllSlots();
-    this.#tools.onChecked(record, result);
-    return this.#chooseDetection(result.signs);
+    this.#knowsEvictionPolicy = true;
+    if (result.hasStartedGrace) void this.#checkAllSlots();
+    this.#context.onChecked(record, result);
+    return this.#chooseDetection(result.availableDetections);
   }
 
   /** Records a result as soon as it arrives, before the replies that follow it on the connection are handled. */
-  #recordResult(record: string, result: CheckResult, reconnects: number): void {
-    const { id, since, needsFacts, term, graceLeftMs, epoch } = result;
-    if (needsFacts && this.#lastChecks.has(record)) return;
-    this.#lastChecks.set(record, { id, since, reconnects, isComplete: !needsFacts });
-    if (!needsFacts && id !== '') this.#instance.lastSeen?.set(record, { id, since });
-    if (!needsFacts && this.#tools.allRecords() !== undefined)
-      this.#suspicions.note(term, graceLeftMs > 0, epoch);
+  #recordResult(record: string, result: CheckResult, reconnectCount: number): void {
+    const { id, since, needsServerInfo, term, graceLeftMs, epoch } = result;
+    if (needsServerInfo && this.#lastChecks.has(record)) return;
+    this.#lastChecks.set(record, { id, since, reconnectCount, isComplete: !needsServerInfo });
+    if (!needsServerInfo && id !== '') this.#instance.lastSeen?.set(record, { id, since });
+    if (!needsServerInfo && this.#context.allRecords() !== undefined)
+      this.#suspectNodes.recordCheck(term, graceLeftMs > 0, epoch);
   }
 
   #hasJustReconnected(): boolean {
-    const { world, policy } = this.#tools;
+    const { world, policy } = this.#context;
     return world.monotonicMs() - this.#reconnectedAtMs < policy.graceMs;
   }
 
   #chooseDetection(signs: string): Error | undefined {
-    const { mode } = this.#tools.policy;
+    const { mode } = this.#context.policy;
     if (mode === 'run-id' && signs !== 'both' && signs !== 'id')
       return new Error("restart: 'run-id' needs INFO, but this user may not call INFO in scripts");
     if (mode !== 'record') return undefined;
-    this.sign = signs === 'none' ? 'record' : signs === 'id' ? 'id' : 'witness';
+    this.detection = signs === 'none' ? 'record' : signs === 'id' ? 'id' : 'witness';
     return undefined;
   }
 
@@ -246,7 +256,7 @@ export class RestartCheck {
       this.#instance.info?.().catch(() => undefined),
       this.#instance.syncedRun?.().catch(() => undefined),
     ]);
-    this.#isSynced = syncedRun !== undefined;
+    this.#isFsyncAlways = syncedRun !== undefined;
     return [info ?? '', syncedRun ?? ''];
   }
 
@@ -256,14 +266,14 @@ export class RestartCheck {
     facts: ServerInfo | undefined,
     note?: (result: CheckResult) => void,
   ): Promise<CheckResult | Error> {
-    const { script, layoutArgs, policy, signal, world } = this.#tools;
+    const { script, layoutArgs, policy, signal, world } = this.#context;
     const seen = this.#lastChecks.get(record);
     const last = seen?.isComplete === true ? seen : (this.#instance.lastSeen?.get(record) ?? seen);
     const flags = [
       policy.isAlone && 'is_alone',
       policy.mode === 'disk' && 'trusts_disk',
       policy.distrustsNew && 'distrusts_new',
-      !this.#knowsPolicy && 'is_first',
+      !this.#knowsEvictionPolicy && 'is_first',
       note === undefined && seen === undefined && 'is_sweep',
       this.#hasJustReconnected() && 'has_reconnected',
       facts !== undefined && 'has_facts',
@@ -273,11 +283,11 @@ export class RestartCheck {
       String(policy.graceMs),
       String(policy.overlapMs),
       flags.filter(Boolean).join(' '),
-      last?.id || (seen !== undefined && seen.reconnects < this.#reconnects ? '?' : ''),
+      last?.id || (seen !== undefined && seen.reconnectCount < this.#reconnectCount ? '?' : ''),
       ...(facts ?? NO_SERVER_INFO),
       last?.since ?? '',
-      this.#suspicions.format(),
-      String(Math.ceil(world.monotonicMs() - (this.#usedAtMs ?? world.monotonicMs()))),
+      this.#suspectNodes.format(),
+      String(Math.ceil(world.monotonicMs() - (this.#firstUsedAtMs ?? world.monotonicMs()))),
     ];
     const call = { script, keys: [record, witnessKey(record)], args, signal };
     return new Promise((resolve) =>
@@ -295,8 +305,8 @@ export class RestartCheck {
    * perhaps hours later. Stops at the first error.
    */
   async #checkAllSlots(): Promise<void> {
-    const nowMs = this.#tools.world.monotonicMs();
-    const records = this.#tools.allRecords()?.[Symbol.iterator]();
+    const nowMs = this.#context.world.monotonicMs();
+    const records = this.#context.allRecords()?.[Symbol.iterator]();
     if (records === undefined || nowMs - this.#sweptAtMs < MIN_SWEEP_INTERVAL_MS) return;
     this.#sweptAtMs = nowMs;
     const work = async () => {
@@ -304,8 +314,8 @@ export class RestartCheck {
         const next = records.next();
         if (next.done === true) return;
         // An engine in this process replies at once, so the sweep would block the event loop for seconds.
-        if (!isFirst) await new Promise<void>((resolve) => this.#tools.world.defer(resolve));
-        if (this.#tools.signal.aborted || isError(await this.#send(next.value, NO_SERVER_INFO))) return;
+        if (!isFirst) await new Promise<void>((resolve) => this.#context.world.defer(resolve));
+        if (this.#context.signal.aborted || isError(await this.#send(next.value, NO_SERVER_INFO))) return;
       }
     };
     await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
@@ -315,18 +325,27 @@ export class RestartCheck {
 function parseResult(reply: unknown): CheckResult | Error {
   if (isError(reply)) return reply;
   const words = (textOf(reply) ?? '').split(' ').map((word) => (word === '-' ? '' : word));
-  const [kind, signs = '', id = '', since = '', hasBegun, leftMs = 0, term = '', policy = '', epoch = 0] =
-    words;
-  if (kind !== 'checked' && kind !== 'needs-facts') return unexpectedAnswer(reply);
+  const [
+    kind,
+    availableDetections = '',
+    id = '',
+    since = '',
+    hasBegun,
+    leftMs = 0,
+    term = '',
+    evictionPolicy = '',
+    epoch = 0,
+  ] = words;
+  if (kind !== 'checked' && kind !== 'needs-facts') return unexpectedReplyError(reply);
   return {
-    needsFacts: kind === 'needs-facts',
-    signs,
+    needsServerInfo: kind === 'needs-facts',
+    availableDetections,
     id,
     since,
-    hasBegun: hasBegun === '1',
+    hasStartedGrace: hasBegun === '1',
     graceLeftMs: Number(leftMs),
     term,
     epoch: Number(epoch),
-    policy,
+    evictionPolicy,
   };
 }

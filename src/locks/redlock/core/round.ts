@@ -101,7 +101,7 @@ const CONFIRMED: InstanceState = { kind: 'confirmed' };
 const SURPLUS: InstanceState = { kind: 'surplus' };
 
 /** Returns the initial state, in which all instances except the spares have just been asked. */
-export function openRound(rule: RoundRule, spares: readonly number[] = []): Round {
+export function createRound(rule: RoundRule, spares: readonly number[] = []): Round {
   const states = new Array<InstanceState>(rule.instances).fill(ASKED);
   for (const spare of spares) states[spare] = SPARE;
   return { rule, phase: 'voting', token: 0, states, isLate: false };
@@ -117,11 +117,11 @@ export function stepRound(round: Round, event: RoundEvent): Step {
     case 'time-out':
       return timeOut(round, event.afterMs, event.elapsedMs);
     case 'ask-spares':
-      return isOpen(round) ? askSpares(round) : [round, NO_EFFECTS];
+      return isUndecided(round) ? askSpares(round) : [round, NO_EFFECTS];
     case 'cancel':
-      return isOpen(round) ? lose(round, false) : [round, NO_EFFECTS];
+      return isUndecided(round) ? loseRound(round, false) : [round, NO_EFFECTS];
     case 'over':
-      return [round.phase === 'won' ? inPhase(round, 'lost') : round, NO_EFFECTS];
+      return [round.phase === 'won' ? withPhase(round, 'lost') : round, NO_EFFECTS];
   }
 }
 
@@ -159,14 +159,14 @@ function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number
       return decideIfPossible(withState(round, instance, vote), elapsedMs);
     case 'raising':
     case 'won':
-      return grantAfterToken(round, instance, vote.token, elapsedMs);
+      return applyGrantAfterTokenChosen(round, instance, vote.token, elapsedMs);
     case 'lost':
       return [withState(round, instance, { kind: 'against', vote }), releaseLateGrant(round, instance)];
   }
 }
 
 /** Handles a grant that arrives after the round has chosen its fencing token. */
-function grantAfterToken(round: Round, instance: number, token: number, elapsedMs: number): Step {
+function applyGrantAfterTokenChosen(round: Round, instance: number, token: number, elapsedMs: number): Step {
   if (token === round.token) return decideIfPossible(withState(round, instance, CONFIRMED), elapsedMs);
   if (token > round.token) return decideIfPossible(withState(round, instance, SURPLUS), elapsedMs);
   const [next, effects] = decideIfPossible(withState(round, instance, RAISING), elapsedMs);
@@ -191,8 +191,8 @@ function timeOut(round: Round, afterMs: number, elapsedMs: number): Step {
 
 /** Decides the round if the votes so far allow it. A round that has used up its time budget is always lost. */
 function decideIfPossible(round: Round, elapsedMs: number): Step {
-  if (!isOpen(round)) return [round, NO_EFFECTS];
-  if (elapsedMs >= round.rule.budgetMs) return lose(round, true);
+  if (!isUndecided(round)) return [round, NO_EFFECTS];
+  if (elapsedMs >= round.rule.budgetMs) return loseRound(round, true);
   return round.phase === 'voting' ? decideVoting(round) : decideRaising(round);
 }
 
@@ -206,7 +206,7 @@ function decideVoting(round: Round): Step {
     } else if (state.kind === 'asked') asked++;
     else if (state.kind === 'spare') spare++;
   }
-  if (granted + asked + spare < votes) return lose(round, false);
+  if (granted + asked + spare < votes) return loseRound(round, false);
   // Ask the spares only after all others have replied, because if a quorum refuses, the spares can't help.
   if (granted < votes) return asked === 0 ? askSpares(round) : [round, NO_EFFECTS];
   return chooseToken(round, token);
@@ -232,11 +232,11 @@ function chooseToken(round: Round, token: number): Step {
 
 function decideRaising(round: Round): Step {
   const { votes } = round.rule;
-  const confirmed = count(round, 'confirmed');
-  if (confirmed >= votes) return [inPhase(round, 'won'), DECIDE];
-  const open = confirmed + count(round, 'raising') + count(round, 'asked');
+  const confirmed = countInstancesInState(round, 'confirmed');
+  if (confirmed >= votes) return [withPhase(round, 'won'), DECIDE];
+  const open = confirmed + countInstancesInState(round, 'raising') + countInstancesInState(round, 'asked');
   if (open >= votes) return [round, NO_EFFECTS];
-  return open + count(round, 'spare') < votes ? lose(round, false) : askSpares(round);
+  return open + countInstancesInState(round, 'spare') < votes ? loseRound(round, false) : askSpares(round);
 }
 
 function askSpares(round: Round): Step {
@@ -246,7 +246,7 @@ function askSpares(round: Round): Step {
   return [withStates(round, states), spares.map((instance): RoundEffect => ({ kind: 'ask', instance }))];
 }
 
-function lose(round: Round, isLate: boolean): Step {
+function loseRound(round: Round, isLate: boolean): Step {
   const { rule, token, states } = round;
   const { givesBack } = rule;
   const toRelease = indexesOf(
@@ -272,7 +272,7 @@ function isAwaitingVote(state: InstanceState): boolean {
   return state.kind === 'asked';
 }
 
-function isOpen(round: Round): boolean {
+function isUndecided(round: Round): boolean {
   return round.phase === 'voting' || round.phase === 'raising';
 }
 
@@ -280,7 +280,7 @@ function hasGranted(state: InstanceState): boolean {
   return state.kind !== 'spare' && state.kind !== 'asked' && state.kind !== 'against';
 }
 
-function count(round: Round, kind: InstanceState['kind']): number {
+function countInstancesInState(round: Round, kind: InstanceState['kind']): number {
   let found = 0;
   for (const state of round.states) if (state.kind === kind) found++;
   return found;
@@ -302,13 +302,13 @@ function withState(round: Round, instance: number, state: InstanceState): Round 
 }
 
 /**
- * Copies the round property by property, as `inPhase` does, because a spread that overwrites properties is twenty times
+ * Copies the round property by property, as `withPhase` does, because a spread that overwrites properties is twenty times
  * slower in V8.
  */
 function withStates({ rule, phase, token, isLate }: Round, states: readonly InstanceState[]): Round {
   return { rule, phase, token, states, isLate };
 }
 
-function inPhase({ rule, token, states, isLate }: Round, phase: Round['phase']): Round {
+function withPhase({ rule, token, states, isLate }: Round, phase: Round['phase']): Round {
   return { rule, phase, token, states, isLate };
 }

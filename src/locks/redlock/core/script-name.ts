@@ -1,8 +1,10 @@
 /** The names under which the package publishes the scripts of lua/locks, in lua/redlock. */
 
 /** Version 0.1 published scripts with these names and different arguments. lua/redlock keeps frozen copies of them. */
-const FROZEN_NAMES = 'acquire admit extend inspect join look queue raise release share want'.split(' ');
+const LEGACY_SCRIPT_NAMES = 'acquire admit extend inspect join look queue raise release share want'.split(
+  ' ',
+);
 
 export function publishedName(name: string): string {
-  return FROZEN_NAMES.includes(name) ? `${name}-v2` : name;
+  return LEGACY_SCRIPT_NAMES.includes(name) ? `${name}-v2` : name;
 }

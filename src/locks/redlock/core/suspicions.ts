@@ -11,11 +11,11 @@ import type { World } from '../../../base/world.ts';
 const MAX_TERMS = 256;
 const TRUSTED = -1;
 
-export class Suspicions {
+export class SuspectNodeTracker {
   readonly #world: World;
   /** For each term, when this client first saw it in a grace period; undefined if it never has. */
-  readonly #sinceMs = new Map<string, number | undefined>();
-  #suspectsOthers = false;
+  readonly #graceSeenAtMsByTerm = new Map<string, number | undefined>();
+  #suspectsUnseenTerms = false;
   /** The cluster's latest epoch before the first reconnect. A node that is promoted later has a larger one. */
   #epoch = 0;
 
@@ -25,26 +25,27 @@ export class Suspicions {
 
   /** From now on, a term that this client hasn't seen yet may be the result of a failover or a restart. */
   onReconnect(): void {
-    this.#suspectsOthers ||= this.#sinceMs.size > 0;
+    this.#suspectsUnseenTerms ||= this.#graceSeenAtMsByTerm.size > 0;
   }
 
   /** Records the result of a check. */
-  note(term: string, isInGrace: boolean, epoch: number): void {
-    if (!this.#suspectsOthers) this.#epoch = Math.max(this.#epoch, epoch);
-    const sinceMs = this.#sinceMs.get(term) ?? (isInGrace ? this.#world.monotonicMs() : undefined);
-    this.#sinceMs.delete(term);
-    this.#sinceMs.set(term, sinceMs);
-    const [oldest = ''] = this.#sinceMs.keys();
-    if (this.#sinceMs.size > MAX_TERMS) this.#sinceMs.delete(oldest);
+  recordCheck(term: string, isInGrace: boolean, epoch: number): void {
+    if (!this.#suspectsUnseenTerms) this.#epoch = Math.max(this.#epoch, epoch);
+    const sinceMs =
+      this.#graceSeenAtMsByTerm.get(term) ?? (isInGrace ? this.#world.monotonicMs() : undefined);
+    this.#graceSeenAtMsByTerm.delete(term);
+    this.#graceSeenAtMsByTerm.set(term, sinceMs);
+    const [oldest = ''] = this.#graceSeenAtMsByTerm.keys();
+    if (this.#graceSeenAtMsByTerm.size > MAX_TERMS) this.#graceSeenAtMsByTerm.delete(oldest);
   }
 
   /** Returns the argument for check.lua. */
   format(): string {
     const nowMs = this.#world.monotonicMs();
-    const words = [...this.#sinceMs].flatMap(([term, sinceMs]) => {
+    const words = [...this.#graceSeenAtMsByTerm].flatMap(([term, sinceMs]) => {
       if (sinceMs !== undefined) return [`${term}=${Math.floor(nowMs - sinceMs)}`];
-      return this.#suspectsOthers ? [`${term}=${TRUSTED}`] : [];
+      return this.#suspectsUnseenTerms ? [`${term}=${TRUSTED}`] : [];
     });
-    return [...words, ...(this.#suspectsOthers ? [`*=${this.#epoch}`] : [])].join(' ');
+    return [...words, ...(this.#suspectsUnseenTerms ? [`*=${this.#epoch}`] : [])].join(' ');
   }
 }

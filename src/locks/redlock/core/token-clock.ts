@@ -1,10 +1,10 @@
 /** The clock from which fencing tokens start on a new server, and continue after data loss. */
 
 /** The time from which the token clock runs faster than the wall clock. Versions 0.1 and 0.2 use the wall clock itself. */
-const FAST_FROM_MS = 1_700_000_000_000;
+const FAST_CLOCK_EPOCH_MS = 1_700_000_000_000;
 const TOKENS_PER_MS = 100;
 
 /** Returns a token that exceeds all tokens granted before this time. locks/part/token-clock.lua has the same formula. */
 export function tokenAt(wallMs: number): number {
-  return wallMs + (TOKENS_PER_MS - 1) * Math.max(0, wallMs - FAST_FROM_MS);
+  return wallMs + (TOKENS_PER_MS - 1) * Math.max(0, wallMs - FAST_CLOCK_EPOCH_MS);
 }

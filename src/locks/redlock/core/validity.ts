@@ -18,19 +18,19 @@ export const CLOCK_RESOLUTION_MS = 2;
 export const MIN_VALIDITY_MS = 1;
 
 /** A reading of the wall clock and the monotonic clock at the same moment. */
-export interface Moment {
+export interface ClockReading {
   readonly wallMs: number;
   readonly monotonicMs: number;
 }
 
 /** The lease that a quorum has granted. Its TTL counts from just before the first request was sent. */
 export interface Lease {
-  readonly since: Moment;
+  readonly since: ClockReading;
   readonly ttlMs: number;
   readonly driftMs: number;
 }
 
-export function momentOf(world: World): Moment {
+export function readClocks(world: World): ClockReading {
   return { wallMs: world.nowMs(), monotonicMs: world.monotonicMs() };
 }
 
@@ -38,7 +38,7 @@ export function momentOf(world: World): Moment {
  * Returns the elapsed time by whichever clock shows more. Both are needed, because the wall clock can be set back, and
  * the monotonic clock stops while the machine is suspended.
  */
-export function elapsedMs(since: Moment, now: Moment): number {
+export function elapsedMs(since: ClockReading, now: ClockReading): number {
   return Math.max(now.wallMs - since.wallMs, now.monotonicMs - since.monotonicMs);
 }
 
@@ -51,7 +51,12 @@ export function driftMs(ttlMs: number, rateBound: number): number {
  * Returns the earliest time at which a server can have granted a request that was sent at `sent`, and that waited in its
  * queue for `waitedMs` by the server's clock.
  */
-export function earliestGrantTime(sent: Moment, waitedMs: number, now: Moment, rateBound: number): Moment {
+export function earliestGrantTime(
+  sent: ClockReading,
+  waitedMs: number,
+  now: ClockReading,
+  rateBound: number,
+): ClockReading {
   const minMs = Math.max(0, waitedMs * (1 - 2 * rateBound) - CLOCK_RESOLUTION_MS);
   return {
     wallMs: Math.min(sent.wallMs + minMs, now.wallMs),
@@ -60,6 +65,6 @@ export function earliestGrantTime(sent: Moment, waitedMs: number, now: Moment, r
 }
 
 /** Returns a lease's remaining time, which is zero or negative once it has expired. */
-export function remainingMs(lease: Lease, now: Moment): number {
+export function remainingMs(lease: Lease, now: ClockReading): number {
   return lease.ttlMs - lease.driftMs - elapsedMs(lease.since, now);
 }

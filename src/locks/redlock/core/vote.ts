@@ -60,9 +60,9 @@ const EXTENDED: Vote = { kind: 'granted', token: 0 };
  * Parses a server's reply to extend.lua. A successful extension is returned as a `granted` vote with fencing token
  * 0. That script never grants a new lock, so a reply that does is treated as malformed.
  */
-export function readExtension(answer: unknown): Vote {
+export function parseExtensionVote(answer: unknown): Vote {
   if (Array.isArray(answer) && textOf(answer[0]) === 'extended') return EXTENDED;
-  const vote = readVote(answer);
+  const vote = parseVote(answer);
   return vote.kind === 'granted' ? malformedVote(answer) : vote;
 }
 
@@ -70,7 +70,7 @@ export function readExtension(answer: unknown): Vote {
  * Parses a server's reply to the `acquire`, `raise` or `join` script. A plain integer means that the lock was granted,
  * and is its fencing token.
  */
-export function readVote(answer: unknown): Vote {
+export function parseVote(answer: unknown): Vote {
   if (Number.isSafeInteger(answer) && (answer as number) >= 0)
     return { kind: 'granted', token: answer as number };
   if (!Array.isArray(answer))
@@ -83,7 +83,7 @@ export function readVote(answer: unknown): Vote {
         ? { kind: 'granted', token: first }
         : malformedVote(answer);
     case 'held':
-      return readHeld(answer, first);
+      return parseHeldVote(answer, first);
     case 'released':
       return { kind: 'released' };
     case 'lost':
@@ -91,7 +91,7 @@ export function readVote(answer: unknown): Vote {
     case 'amnesiac':
       return { kind: 'amnesiac' };
     case 'quarantined':
-      return readQuarantine(answer, first);
+      return parseQuarantineVote(answer, first);
     case 'unrecovered':
       return first >= 0 ? { kind: 'unrecovered', untilMs: first } : malformedVote(answer);
     case 'broken':
@@ -106,7 +106,7 @@ export function cannotVote({ kind }: Vote): boolean {
   return kind === 'down' || kind === 'amnesiac' || kind === 'quarantined' || kind === 'unrecovered';
 }
 
-function readHeld(answer: readonly unknown[], pttlMs: number): Vote {
+function parseHeldVote(answer: readonly unknown[], pttlMs: number): Vote {
   const token = numberOf(answer[2]);
   if (!Number.isFinite(pttlMs) || !(token >= 0)) return malformedVote(answer);
   const by = textOf(answer[3]);
@@ -116,7 +116,7 @@ function readHeld(answer: readonly unknown[], pttlMs: number): Vote {
     : { kind: 'held', pttlMs, token };
 }
 
-function readQuarantine(answer: readonly unknown[], leftMs: number): Vote {
+function parseQuarantineVote(answer: readonly unknown[], leftMs: number): Vote {
   if (!(leftMs >= 0)) return malformedVote(answer);
   const why = textOf(answer[2]) ?? '';
   if (!QUARANTINE_REASONS.includes(why)) return { kind: 'quarantined', leftMs };
@@ -124,11 +124,11 @@ function readQuarantine(answer: readonly unknown[], leftMs: number): Vote {
 }
 
 function malformedVote(answer: unknown): Vote {
-  return { kind: 'down', cause: unexpectedAnswer(answer) };
+  return { kind: 'down', cause: unexpectedReplyError(answer) };
 }
 
 /** Returns the error for a reply that none of the scripts gives. */
-export function unexpectedAnswer(answer: unknown): Error {
+export function unexpectedReplyError(answer: unknown): Error {
   let shown: string;
   try {
     shown = JSON.stringify(answer) ?? String(answer);

@@ -12,9 +12,10 @@ import type { Verdict } from './error.ts';
  * options, even the grace period after a failover is shorter than this.
  */
 const LONG_GRACE_MS = 30_000;
-const READ_ONLY =
+const READ_ONLY_ADVICE =
   'The client is connected to a replica, perhaps a master that was demoted. Connect it to the current master';
-const MIGRATING = 'Its hash slot is moving to another node, and grants new locks again when that is finished';
+const MIGRATING_ADVICE =
+  'Its hash slot is moving to another node, and grants new locks again when that is finished';
 
 /**
  * Returns the milliseconds until enough grace periods have ended for a quorum to grant locks, or 0 if grace periods
@@ -33,8 +34,8 @@ export function graceLeftMs(verdicts: readonly Verdict[], quorum: Quorum): numbe
 export function adviceOf(verdicts: readonly Verdict[], quorum: Quorum): readonly string[] {
   const leftMs = graceLeftMs(verdicts, quorum);
   const errors = verdicts.flatMap((verdict) => (verdict.kind === 'down' ? [verdict.cause] : []));
-  if (errors.some(isReadOnly)) return [READ_ONLY];
-  if (errors.some(isMigrating)) return [MIGRATING];
+  if (errors.some(isReadOnly)) return [READ_ONLY_ADVICE];
+  if (errors.some(isMigrating)) return [MIGRATING_ADVICE];
   if (leftMs === 0) return [];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
   if (leftMs <= LONG_GRACE_MS) return [advice];

@@ -17,7 +17,7 @@ export function describeVote(vote: Vote): string {
     case 'held':
       return vote.pttlMs < 0
         ? 'held without a TTL'
-        : `${HELD_BY[vote.by ?? 'one']} for ${vote.pttlMs} ms more`;
+        : `${DESCRIPTION_BY_HOLDER[vote.by ?? 'one']} for ${vote.pttlMs} ms more`;
     case 'released':
       return 'already released';
     case 'lost':
@@ -35,7 +35,7 @@ export function describeVote(vote: Vote): string {
   }
 }
 
-const HELD_BY = {
+const DESCRIPTION_BY_HOLDER = {
   one: 'held',
   readers: 'held by readers',
   'waiting-writer': 'reserved for a waiting writer',

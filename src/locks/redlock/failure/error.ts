@@ -1,5 +1,5 @@
 /** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
-import { recogniseCopies } from '../../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import type { Vote } from '../core/vote.ts';
 import { describeVote } from './describe-vote.ts';
 
@@ -41,7 +41,7 @@ export type UnavailableReason = 'refused' | 'too-late' | 'behind' | 'queued';
  */
 export class LockUnavailable extends Error {
   static {
-    recogniseCopies(LockUnavailable, 'LockUnavailable');
+    enableCrossCopyInstanceof(LockUnavailable, 'LockUnavailable');
   }
   /** The names of the resources that were requested. */
   readonly resources: readonly string[];
@@ -77,7 +77,7 @@ export class LockUnavailable extends Error {
     const { missing = [], advice = [] } = evidence;
     const waiting = `A new quorum starts when all instances have answered once, and these have not: ${missing.join('; ')}`;
     super(
-      [describe(evidence, isContention), ...(missing.length > 0 ? [waiting] : advice)].join('. '),
+      [describeRefusal(evidence, isContention), ...(missing.length > 0 ? [waiting] : advice)].join('. '),
       cause && { cause },
     );
     this.isContention = isContention;
@@ -116,7 +116,7 @@ export type LossReason = 'expired' | 'lost' | 'released';
  */
 export class LockLost extends Error {
   static {
-    recogniseCopies(LockLost, 'LockLost');
+    enableCrossCopyInstanceof(LockLost, 'LockLost');
   }
   /** The names of the resources that were locked. */
   readonly resources: readonly string[];
@@ -166,10 +166,10 @@ interface Refusal {
  */
 export function isContended({ reason, verdicts, quorum }: Omit<Refusal, 'resources'>): boolean {
   if (reason === 'queued' || reason === 'behind') return true;
-  return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isWorking).length >= quorum;
+  return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isHealthyVerdict).length >= quorum;
 }
 
-function isWorking({ kind }: Verdict): boolean {
+function isHealthyVerdict({ kind }: Verdict): boolean {
   return kind === 'held' || kind === 'granted' || kind === 'unanswered';
 }
 
@@ -177,7 +177,7 @@ function causeOf(verdict: Verdict): Error | undefined {
   return verdict.connectionError ?? (verdict.kind === 'down' ? verdict.cause : undefined);
 }
 
-function describe(refusal: Refusal, isContention: boolean): string {
+function describeRefusal(refusal: Refusal, isContention: boolean): string {
   const { resources, reason, verdicts, quorum, action = 'acquire' } = refusal;
   const lock = `the lock on ${resources.join(', ')}`;
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;

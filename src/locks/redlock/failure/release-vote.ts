@@ -24,7 +24,7 @@ export function countReleased(answer: unknown): number | undefined {
  * Converts an instance's reply into a ReleaseVerdict.
  * @param resources how many resources the lock has
  */
-export function readRelease(instance: string, answer: unknown, resources: number): ReleaseVerdict {
+export function parseReleaseVerdict(instance: string, answer: unknown, resources: number): ReleaseVerdict {
   const released = countReleased(answer);
   if (released !== undefined) return { instance, kind: released === resources ? 'released' : 'gone' };
   if (isError(answer)) return { instance, kind: 'down', cause: answer };

@@ -6,7 +6,7 @@
  * Checking writes alone isn't enough: an earlier holder could still write between a later holder's first read and first
  * write, and that update would be lost.
  */
-import { recogniseCopies } from '../../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 
 /** Anything that carries a fencing token, such as a {@link Lock}. */
 export interface Fenced {
@@ -41,7 +41,7 @@ export type StaleReason = 'stale' | 'not-entered';
  */
 export class StaleToken extends Error {
   static {
-    recogniseCopies(StaleToken, 'StaleToken');
+    enableCrossCopyInstanceof(StaleToken, 'StaleToken');
   }
   /** The resource that rejected the token. */
   readonly resource: string;

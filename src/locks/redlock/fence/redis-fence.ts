@@ -29,9 +29,9 @@ export interface RedisFenceOptions {
   readonly idleMs?: number;
 }
 
-const STALE = /STALETOKEN (\d+) (\d+)/;
+const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)/;
 /** How many scripts are cached with their digests. */
-const MAX_SCRIPTS = 256;
+const MAX_CACHED_SCRIPTS = 256;
 
 /**
  * A fence for data stored in Redis. Create one with {@link redisFence}.
@@ -48,8 +48,8 @@ export class RedisFence {
   readonly #instance: Instance;
   readonly #prefix: string;
   readonly #idleMs: number;
-  readonly #enter = scriptOf('enter', enter);
-  readonly #guarded = new Map<string, Script>();
+  readonly #enterScript = scriptOf('enter', enter);
+  readonly #guardedScriptsBySource = new Map<string, Script>();
 
   constructor(instance: Instance, options: RedisFenceOptions = {}) {
     const { prefix = 'fence:', idleMs = 0 } = options;
@@ -68,11 +68,16 @@ export class RedisFence {
    *
    * @throws {@link StaleToken} if a resource has already seen a larger token.
    */
-  async enter(fenced: Fenced, signal: AbortSignal = NEVER): Promise<void> {
+  async enter(fenced: Fenced, signal: AbortSignal = NEVER_ABORTED_SIGNAL): Promise<void> {
     assertFenced(fenced);
     const { resources, token } = fenced;
     const args = [String(token), String(this.#idleMs)];
-    const answer = await this.#instance.evaluate(this.#enter, this.#scriptKeysOf(fenced, []), args, signal);
+    const answer = await this.#instance.evaluate(
+      this.#enterScript,
+      this.#scriptKeysOf(fenced, []),
+      args,
+      signal,
+    );
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
     if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
@@ -100,7 +105,7 @@ export class RedisFence {
     source: string,
     keys: readonly string[],
     args: readonly (string | number)[] = [],
-    signal: AbortSignal = NEVER,
+    signal: AbortSignal = NEVER_ABORTED_SIGNAL,
   ): Promise<unknown> {
     assertFenced(fenced);
     // Require arrays, because a string would be spread into one key or argument per character.
@@ -112,13 +117,13 @@ export class RedisFence {
     const words = [String(resources.length), String(token), ...args.map(String)];
     try {
       return await this.#instance.evaluate(
-        this.#guard(source),
+        this.#guardedScriptOf(source),
         this.#scriptKeysOf(fenced, keys),
         words,
         signal,
       );
     } catch (error) {
-      const told = isError(error) ? STALE.exec(error.message) : null;
+      const told = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
       if (told === null) throw error;
       throw createStaleTokenError(fenced, resources, Number(told[1]), Number(told[2]));
     }
@@ -145,18 +150,18 @@ export class RedisFence {
     return this.#prefix + (/\{[^}]+\}/.test(resource) ? `:${resource}` : `{${resource}}`);
   }
 
-  #guard(source: string): Script {
-    let script = this.#guarded.get(source);
+  #guardedScriptOf(source: string): Script {
+    let script = this.#guardedScriptsBySource.get(source);
     if (script === undefined) {
-      if (this.#guarded.size >= MAX_SCRIPTS) this.#guarded.clear();
+      if (this.#guardedScriptsBySource.size >= MAX_CACHED_SCRIPTS) this.#guardedScriptsBySource.clear();
       script = scriptOf('guard', `${guard}\n${source}`);
-      this.#guarded.set(source, script);
+      this.#guardedScriptsBySource.set(source, script);
     }
     return script;
   }
 }
 
-const NEVER = new AbortController().signal;
+const NEVER_ABORTED_SIGNAL = new AbortController().signal;
 
 function createStaleTokenError(
   fenced: Fenced,

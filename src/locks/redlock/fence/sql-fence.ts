@@ -52,7 +52,7 @@ const PLACEHOLDERS: Readonly<Record<'question' | 'dollar' | 'at', (position: num
 };
 
 /** Table and column names are interpolated into the statement, so only plain identifiers are accepted. */
-const NAME = /^[A-Za-z_][A-Za-z0-9_$]*(\.[A-Za-z_][A-Za-z0-9_$]*)*$/;
+const IDENTIFIER_PATTERN = /^[A-Za-z_][A-Za-z0-9_$]*(\.[A-Za-z_][A-Za-z0-9_$]*)*$/;
 
 /**
  * A fence for rows in a SQL database. It rejects writes from a holder whose lock has passed to someone else. Each
@@ -103,7 +103,7 @@ export class SqlFence {
       .add(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = `)
       .param(fenced.token)
       .add(' WHERE ');
-    where(statement, row);
+    appendWhereClause(statement, row);
     statement.add(` AND (${this.#column} IS NULL OR ${this.#column} <= `).param(fenced.token).add(')');
     this.ensure(fenced, row, await this.#run(statement.sql, statement.params));
   }
@@ -131,7 +131,7 @@ export class SqlFence {
       statement.add(`${index === 0 ? '' : ', '}${checkIdentifier(column)} = `).param(value);
     });
     statement.add(' WHERE ');
-    where(statement, row);
+    appendWhereClause(statement, row);
     const { sql, params } = this.predicate(fenced, statement.params.length + 1);
     this.ensure(
       fenced,
@@ -196,7 +196,7 @@ class Statement {
   }
 }
 
-function where(statement: Statement, { key }: SqlRow): void {
+function appendWhereClause(statement: Statement, { key }: SqlRow): void {
   const columns = Object.entries(key);
   if (columns.length === 0) throw new RangeError('a row needs a key: without one, every row would match');
   columns.forEach(([column, value], index) => {
@@ -207,7 +207,7 @@ function where(statement: Statement, { key }: SqlRow): void {
 }
 
 function checkIdentifier(name: string): string {
-  if (typeof name !== 'string' || !NAME.test(name))
+  if (typeof name !== 'string' || !IDENTIFIER_PATTERN.test(name))
     throw new TypeError(`${JSON.stringify(name)} is not a valid table or column name`);
   return name;
 }

@@ -23,7 +23,7 @@ interface Hint {
   isInUse: boolean;
 }
 
-export class Hints {
+export class TokenHints {
   readonly #byResource = new Map<string, Hint>();
   readonly #world: World;
   #highest = 0;

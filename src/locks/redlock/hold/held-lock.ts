@@ -14,16 +14,16 @@ import {
   unlockRequest,
 } from '../core/request.ts';
 import { instancesWithoutLock } from '../core/round.ts';
-import { elapsedMs, type Moment, momentOf } from '../core/validity.ts';
+import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../failure/error.ts';
 import type { Link } from '../instance/linked-list.ts';
-import type { Timed } from '../instance/shared-timer.ts';
-import { MIN_TTL_MS, minValidityOf, replyWaitOf, signalOf, ttlOf } from '../quorum/option.ts';
+import type { TimedOperation } from '../instance/shared-timer.ts';
+import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
 import type { Turn } from '../wait/local-queue.ts';
 import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';
-import { LossRecord, newSignal } from './lock-loss.ts';
+import { createLossController, LossRecord } from './lock-loss.ts';
 import { type Release, releaseClaim } from './release.ts';
 import { formatTicket } from './ticket.ts';
 import { Upkeep } from './upkeep.ts';
@@ -31,8 +31,7 @@ import { Upkeep } from './upkeep.ts';
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
 const CHECK_EVERY_MS = 1_000;
 /** After this delay, a lock is copied to the instances that weren't needed to win it. Most are released by then. */
-const JOIN_REMAINING_AFTER_MS = 10;
-
+const COPY_TO_SPARES_AFTER_MS = 10;
 /**
  * The maximum number of rounds for one extension. A retry helps when an instance that is needed for the quorum has only
  * just been sent a copy of the lock.
@@ -57,7 +56,7 @@ export interface ExtendOptions {
 }
 
 /** The inputs of a HeldLock, other than the round that won it. */
-export interface HeldLockTerms {
+export interface HeldLockParams {
   /** The resource names, as the caller passed them. */
   readonly resources: readonly string[];
   /** The channels on which waiters for this lock listen. */
@@ -79,12 +78,12 @@ export interface HeldLockOwner {
   onNotified(heldLock: HeldLock, listeners: number): void;
 }
 
-export class HeldLock implements Timed {
+export class HeldLock implements TimedOperation {
   readonly resources: readonly string[];
   /** The value that is stored in the lock's keys, which identifies the holder to the instances. */
   readonly value: string;
   readonly token: number;
-  readonly terms: HeldLockTerms;
+  readonly terms: HeldLockParams;
   /** The round that acquired the lock. */
   readonly won: RoundRunner;
   readonly claim: Claim;
@@ -93,7 +92,7 @@ export class HeldLock implements Timed {
    * locks are released before then.
    */
   readonly dueAtMs: number;
-  timerLink: Timed['timerLink'];
+  timerLink: TimedOperation['timerLink'];
   /** The lock's position in its owner's list of held locks. */
   ownerLink: Link<HeldLock> | undefined;
   readonly #context: QuorumContext;
@@ -102,16 +101,16 @@ export class HeldLock implements Timed {
   #runner: RoundRunner;
   /** Created when the lock is first sent to all instances, so that any of them may have it from then on. */
   #upkeep: Upkeep | undefined;
-  #onEnd: Set<() => void> | undefined;
+  #endListeners: Set<() => void> | undefined;
   readonly #deadline: Deadline;
   #loss: LossRecord | undefined;
-  #signal: AbortController | undefined;
+  #abortController: AbortController | undefined;
   /** The timer that checks the deadline. */
   #timer: Timer | undefined;
-  #hasJoinedRemaining = false;
+  #hasCopiedToSpares = false;
   #releasing: Promise<Release> | undefined;
 
-  constructor(context: QuorumContext, won: RoundRunner, terms: HeldLockTerms) {
+  constructor(context: QuorumContext, won: RoundRunner, terms: HeldLockParams) {
     this.#context = context;
     this.won = won;
     this.#runner = won;
@@ -122,7 +121,7 @@ export class HeldLock implements Timed {
     this.value = won.claim.value;
     this.token = won.token;
     const { since, ttlMs, driftMs } = won.lease;
-    this.dueAtMs = since.monotonicMs + Math.min(won.tookMs + JOIN_REMAINING_AFTER_MS, ttlMs - driftMs);
+    this.dueAtMs = since.monotonicMs + Math.min(won.tookMs + COPY_TO_SPARES_AFTER_MS, ttlMs - driftMs);
     context.sharedTimer.add(this);
   }
 
@@ -132,11 +131,11 @@ export class HeldLock implements Timed {
    */
   get signal(): AbortSignal {
     this.#checkDeadline();
-    if (this.#signal === undefined) {
-      if (this.#loss === undefined && this.#timer === undefined) this.#watch();
-      this.#signal = newSignal(this.#loss, () => this.#checkDeadline());
+    if (this.#abortController === undefined) {
+      if (this.#loss === undefined && this.#timer === undefined) this.#scheduleDeadlineCheck();
+      this.#abortController = createLossController(this.#loss, () => this.#checkDeadline());
     }
-    return this.#signal.signal;
+    return this.#abortController.signal;
   }
 
   /**
@@ -207,21 +206,23 @@ export class HeldLock implements Timed {
 
   /** Calls back when the lock is no longer held. Returns a function that removes the callback. */
   onEnd(callback: () => void): () => void {
-    this.#onEnd ??= new Set();
-    this.#onEnd.add(callback);
-    return () => this.#onEnd?.delete(callback);
+    this.#endListeners ??= new Set();
+    this.#endListeners.add(callback);
+    return () => this.#endListeners?.delete(callback);
   }
 
   /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
   interrupt(detail: string): void {
-    const at = momentOf(this.#context.settings.world);
-    this.#signal ??= newSignal(this.#loss, () => this.#checkDeadline());
-    this.#signal.abort(new LossRecord(this.resources, { reason: 'released', verdicts: [], at, detail }).loss);
+    const at = readClocks(this.#context.settings.world);
+    this.#abortController ??= createLossController(this.#loss, () => this.#checkDeadline());
+    this.#abortController.abort(
+      new LossRecord(this.resources, { reason: 'released', verdicts: [], at, detail }).loss,
+    );
   }
 
   /** Confirms the lock with the servers now, and reclaims it on any that has lost it in a restart. */
   reassert(): void {
-    this.#upkeepOf().confirm();
+    this.#ensureUpkeep().confirm();
   }
 
   /** Extends the lock, then gives it up locally while leaving it on the servers. Resolves to the ticket for `adopt`. */
@@ -246,7 +247,10 @@ export class HeldLock implements Timed {
   /** Extends the lock, and resolves to its remaining time. */
   async extend(options: ExtendOptions): Promise<number> {
     this.ensureValid();
-    return this.extendTo(ttlOf(this.#context.settings, options.ttlMs ?? this.#deadline.lease.ttlMs), options);
+    return this.extendTo(
+      checkTtl(this.#context.settings, options.ttlMs ?? this.#deadline.lease.ttlMs),
+      options,
+    );
   }
 
   /**
@@ -256,21 +260,21 @@ export class HeldLock implements Timed {
   async extendTo(wantedMs: number, options: Omit<ExtendOptions, 'ttlMs'> = {}): Promise<number> {
     this.ensureValid();
     const { settings, renewals } = this.#context;
-    const minValidityMs = minValidityOf(settings, wantedMs, options.minValidityMs);
+    const minValidityMs = checkMinValidity(settings, wantedMs, options.minValidityMs);
     if (!this.mayExtend) return this.remainingMs;
-    const heldMs = elapsedMs(this.won.lease.since, momentOf(settings.world));
+    const heldMs = elapsedMs(this.won.lease.since, readClocks(settings.world));
     const ttlMs = Math.min(wantedMs, Math.floor(this.terms.maxHoldMs - heldMs));
-    const cancellation = renewals.of(options.signal === undefined ? undefined : signalOf(options.signal));
+    const cancellation = renewals.of(options.signal === undefined ? undefined : checkSignal(options.signal));
     cancellation.throwIfCancelled();
-    this.#joinRemaining();
+    this.#copyToSpares();
     for (let tries = 1; ; tries++) {
-      const runner = this.#extension({ ttlMs, minValidityMs, cancellation });
+      const runner = this.#createExtensionRound({ ttlMs, minValidityMs, cancellation });
       await this.#runExtension(runner);
       const { round } = runner;
       if (this.#deadline.extend(runner.ballot)) {
         this.#runner = runner;
-        this.#watch();
-        this.#upkeepOf().join(instancesWithoutLock(round));
+        this.#scheduleDeadlineCheck();
+        this.#ensureUpkeep().copyToInstances(instancesWithoutLock(round));
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
         return this.remainingMs;
       }
@@ -279,11 +283,11 @@ export class HeldLock implements Timed {
       const failure = this.#extensionFailure(runner, round.isLate);
       const wasMissing = runner.verdicts.some(({ kind }) => kind === 'lost');
       if (this.#loss !== undefined || !wasMissing || tries === MAX_EXTENSION_TRIES) throw failure;
-      this.#upkeepOf().join(instancesWithoutLock(round));
+      this.#ensureUpkeep().copyToInstances(instancesWithoutLock(round));
     }
   }
 
-  #extension(terms: Pick<RoundTerms, 'ttlMs' | 'minValidityMs' | 'cancellation'>): RoundRunner {
+  #createExtensionRound(terms: Pick<RoundParams, 'ttlMs' | 'minValidityMs' | 'cancellation'>): RoundRunner {
     const { claim, token } = this;
     return new RoundRunner(this.#context, {
       ...terms,
@@ -291,7 +295,7 @@ export class HeldLock implements Timed {
       request: this.#context.hasCluster
         ? clusterExtendRequest(claim, terms.ttlMs, token)
         : extendRequest(claim, { ttlMs: terms.ttlMs, token, action: 'extend' }),
-      patienceMs: Math.min(replyWaitOf(this.#context.settings), this.#deadline.remainingMs),
+      patienceMs: Math.min(replyTimeoutMs(this.#context.settings), this.#deadline.remainingMs),
       givesBack: false,
       asked: this.#context.everyone,
       // A late extension can reclaim a lock that has been released meanwhile.
@@ -319,7 +323,7 @@ export class HeldLock implements Timed {
   /** Releases the lock at every instance, once. Never rejects. */
   release(): Promise<Release> {
     if (this.#releasing === undefined) {
-      const at = momentOf(this.#context.settings.world);
+      const at = readClocks(this.#context.settings.world);
       // Send the release requests before updating the local state, so that the instances can process them in the
       // meantime.
       const { releases } = this.#context.reporter;
@@ -339,15 +343,15 @@ export class HeldLock implements Timed {
     return this.#releasing;
   }
 
-  #releaseClaim({ monotonicMs }: Moment): Promise<Release> {
+  #releaseClaim({ monotonicMs }: ClockReading): Promise<Release> {
     const { claim, won } = this;
     const { ttlMs } = this.#deadline.lease;
     const hasAskedAll = this.#upkeep !== undefined;
-    const isUncontended = this.terms.wasFree && !this.#hasJoinedRemaining;
+    const isUncontended = this.terms.wasFree && !this.#hasCopiedToSpares;
     return releaseClaim(this.#context, {
       request: isUncontended ? unlockRequest(claim, ttlMs) : releaseRequest(claim, 'waiters', ttlMs),
       ttlMs,
-      asked: hasAskedAll ? this.#context.everyone : won.asked,
+      askedInstances: hasAskedAll ? this.#context.everyone : won.asked,
       nowMs: monotonicMs,
       isValid: this.#loss === undefined,
       pendingReleases: hasAskedAll || won.mayGrantLate ? won.pendingReleases : undefined,
@@ -382,10 +386,10 @@ export class HeldLock implements Timed {
   /** The time until the lock's keys may expire on the instances. */
   get ttlLeftMs(): number {
     const { since, ttlMs } = this.#deadline.lease;
-    return Math.floor(ttlMs - elapsedMs(since, momentOf(this.#context.settings.world)));
+    return Math.floor(ttlMs - elapsedMs(since, readClocks(this.#context.settings.world)));
   }
 
-  #upkeepOf(): Upkeep {
+  #ensureUpkeep(): Upkeep {
     this.#upkeep ??= new Upkeep(this.#context, this);
     return this.#upkeep;
   }
@@ -395,26 +399,26 @@ export class HeldLock implements Timed {
    * deadline timer, and schedules checks that the instances still have the lock.
    */
   onDue(): void {
-    this.#joinRemaining();
+    this.#copyToSpares();
     if (this.#timer === undefined) this.#onTimer();
-    this.#upkeepOf().schedule();
+    this.#ensureUpkeep().schedule();
   }
 
-  #watch(): void {
+  #scheduleDeadlineCheck(): void {
     this.#timer?.cancel();
     const delayMs = Math.min(this.#deadline.remainingMs, CHECK_EVERY_MS);
     this.#timer = this.#context.settings.world.setTimer(() => this.#onTimer(), delayMs);
   }
 
   #onTimer(): void {
-    if (!this.#checkDeadline()) this.#watch();
+    if (!this.#checkDeadline()) this.#scheduleDeadlineCheck();
   }
 
   /** Copies the lock to the instances that weren't needed to win the round. Only the first call has an effect. */
-  #joinRemaining(): void {
-    if (this.#hasJoinedRemaining) return;
-    this.#hasJoinedRemaining = true;
-    this.#upkeepOf().join(instancesWithoutLock(this.won.round));
+  #copyToSpares(): void {
+    if (this.#hasCopiedToSpares) return;
+    this.#hasCopiedToSpares = true;
+    this.#ensureUpkeep().copyToInstances(instancesWithoutLock(this.won.round));
   }
 
   /** Ends the lock if its deadline has passed. Returns whether the lock has ended, for any reason. */
@@ -425,19 +429,19 @@ export class HeldLock implements Timed {
   #end(
     reason: LossReason,
     verdicts: readonly Verdict[] = [],
-    at = momentOf(this.#context.settings.world),
+    at = readClocks(this.#context.settings.world),
     detail = reason === 'expired' && !this.mayExtend ? 'has reached its maxHoldMs' : undefined,
   ): LossRecord {
     if (this.#loss !== undefined) return this.#loss;
     const ending = new LossRecord(this.resources, { reason, verdicts, at, detail });
     this.#loss = ending;
-    this.#deadline.end();
+    this.#deadline.expire();
     this.#upkeep?.stop();
     this.#timer?.cancel();
     this.#context.sharedTimer.delete(this);
     if (!this.isTransferred) this.won.over();
-    this.#signal?.abort(ending.loss);
-    if (this.#onEnd !== undefined) for (const callback of this.#onEnd) callback();
+    this.#abortController?.abort(ending.loss);
+    if (this.#endListeners !== undefined) for (const callback of this.#endListeners) callback();
     this.terms.owner.onEnd(this, reason);
     reportLoss(this.#context, this, ending);
     return ending;

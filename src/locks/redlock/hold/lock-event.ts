@@ -1,6 +1,6 @@
 /** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
 
-import { elapsedMs, type Moment, momentOf } from '../core/validity.ts';
+import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
@@ -27,7 +27,7 @@ export async function reportRelease(
     at,
     hadEnded,
     run,
-  }: { readonly at: Moment; readonly hadEnded: boolean; readonly run: () => Promise<Release> },
+  }: { readonly at: ClockReading; readonly hadEnded: boolean; readonly run: () => Promise<Release> },
 ): Promise<Release> {
   const describe = ({ wasHeld }: Release) => ({ was_held: wasHeld, token });
   const release = await reporter.span({ operation: 'release', resources, describe }, run);
@@ -57,7 +57,7 @@ export function reportExtension(
     token,
     outcome,
     validityMs: lock.remainingMs,
-    tookMs: elapsedMs(runner.lease.since, momentOf(settings.world)),
+    tookMs: elapsedMs(runner.lease.since, readClocks(settings.world)),
     verdicts: runner.verdicts,
   }));
 }

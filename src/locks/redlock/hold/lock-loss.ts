@@ -3,13 +3,13 @@
  * thrown by any later use of the lock. HeldLock is the class that watches the deadline.
  */
 
-import type { Moment } from '../core/validity.ts';
+import type { ClockReading } from '../core/validity.ts';
 import { LockLost, type LossReason, type Verdict } from '../failure/error.ts';
 
 export class LossRecord {
   readonly reason: LossReason;
   readonly verdicts: readonly Verdict[];
-  readonly at: Moment;
+  readonly at: ClockReading;
   readonly detail: string | undefined;
   readonly #resources: readonly string[];
   #loss: LockLost | undefined;
@@ -40,7 +40,10 @@ export class LossRecord {
  * After a pause, the holder's code can run before the timer that aborts the signal. So reading the signal's state calls
  * `checkDeadline` first.
  */
-export function newSignal(lossRecord: LossRecord | undefined, checkDeadline: () => void): AbortController {
+export function createLossController(
+  lossRecord: LossRecord | undefined,
+  checkDeadline: () => void,
+): AbortController {
   const controller = new AbortController();
   const { signal } = controller;
   const checked = (name: 'aborted' | 'reason') => ({

@@ -6,7 +6,7 @@ import type { HeldLock } from './held-lock.ts';
 import { scopes } from './scope.ts';
 
 /** The resources that a lock covers, and its kind. */
-export interface Coverage {
+export interface LockCoverage {
   readonly resources: readonly string[];
   /** Permits of a semaphore; 0 for a mutex. */
   readonly permits: number;
@@ -14,9 +14,9 @@ export interface Coverage {
 }
 
 export class ReentrantLocks {
-  readonly #coverage = new WeakMap<HeldLock, Coverage>();
+  readonly #coverage = new WeakMap<HeldLock, LockCoverage>();
 
-  add(held: HeldLock, coverage: Coverage): void {
+  add(held: HeldLock, coverage: LockCoverage): void {
     this.#coverage.set(held, coverage);
   }
 
@@ -25,8 +25,8 @@ export class ReentrantLocks {
    * @throws RangeError if such a lock covers only part of the request, or is a read lock where a write lock is
    * requested, because the caller would wait for itself
    */
-  find(wanted: Coverage): HeldLock | undefined {
-    for (const held of scopes.enclosing()) {
+  find(wanted: LockCoverage): HeldLock | undefined {
+    for (const held of scopes.enclosingLocks()) {
       const coverage = this.#coverage.get(held);
       if (coverage?.permits !== wanted.permits || !held.isHeld) continue;
       const covered = wanted.resources.filter((resource) => coverage.resources.includes(resource));
@@ -43,7 +43,7 @@ export class ReentrantLocks {
   }
 }
 
-function describePartialOverlap(covered: readonly string[], wanted: Coverage): string {
+function describePartialOverlap(covered: readonly string[], wanted: LockCoverage): string {
   const others = wanted.resources.filter((resource) => !covered.includes(resource));
   return `the outer call holds ${covered.join(', ')} but not ${others.join(', ')}, so this call would wait for itself: lock all of them in the outer call`;
 }

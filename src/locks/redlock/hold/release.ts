@@ -6,12 +6,12 @@ import type { Request } from '../core/request.ts';
 import {
   countReleased,
   countSubscribers,
+  parseReleaseVerdict,
   type ReleaseVerdict,
-  readRelease,
 } from '../failure/release-vote.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
-import type { Timed } from '../instance/shared-timer.ts';
-import { instanceTimeoutOf, replyWaitOf } from '../quorum/option.ts';
+import type { TimedOperation } from '../instance/shared-timer.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
 import type { PendingReleases } from '../quorum/pending-releases.ts';
 import { mayReply, type QuorumContext } from '../quorum/quorum-context.ts';
 
@@ -24,12 +24,12 @@ export interface Release {
 }
 
 /** The parameters of one release. */
-export interface ReleaseTerms {
+export interface ReleaseParams {
   /** Its `usual` answer is the number of resources. */
   readonly request: Request;
   readonly ttlMs: number;
   /** The instances that were asked for the lock; the others cannot hold it. */
-  readonly asked: readonly number[];
+  readonly askedInstances: readonly number[];
   /** When the release begins, by the monotonic clock. */
   readonly nowMs: number;
   /** False if the lock has expired or was lost, in which case slow replies aren't worth waiting for. */
@@ -41,43 +41,43 @@ export interface ReleaseTerms {
 }
 
 /** Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Never rejects. */
-export function releaseClaim(context: QuorumContext, terms: ReleaseTerms): Promise<Release> {
+export function releaseClaim(context: QuorumContext, terms: ReleaseParams): Promise<Release> {
   return new Promise((resolve) => new ClaimRelease(context, terms, resolve).send());
 }
 
-class ClaimRelease implements Timed {
+class ClaimRelease implements TimedOperation {
   dueAtMs: number;
-  timerLink: Timed['timerLink'];
+  timerLink: TimedOperation['timerLink'];
   readonly #context: QuorumContext;
-  readonly #terms: ReleaseTerms;
+  readonly #params: ReleaseParams;
   readonly #resolve: (release: Release) => void;
   /** The reply of each instance, by index. */
   readonly #answers: unknown[] = [];
   /** How many more instances must confirm the release before `wasHeld` is true. */
-  #missing: number;
-  #unanswered: number;
+  #confirmationsNeeded: number;
+  #unansweredCount: number;
   #isDecided = false;
 
-  constructor(context: QuorumContext, terms: ReleaseTerms, resolve: (release: Release) => void) {
+  constructor(context: QuorumContext, terms: ReleaseParams, resolve: (release: Release) => void) {
     this.#context = context;
-    this.#terms = terms;
+    this.#params = terms;
     this.#resolve = resolve;
-    this.#missing = context.quorum.votes;
-    this.#unanswered = terms.asked.length;
+    this.#confirmationsNeeded = context.quorum.votes;
+    this.#unansweredCount = terms.askedInstances.length;
     this.dueAtMs = terms.nowMs + instanceTimeoutOf(context.settings, terms.ttlMs);
   }
 
   send(): void {
-    const { request, asked, pendingReleases } = this.#terms;
+    const { request, askedInstances, pendingReleases } = this.#params;
     const hear = (answer: unknown, index: number) => this.#onAnswer(answer, index);
-    for (let i = 0; i < asked.length; i++)
-      if (pendingReleases !== undefined) pendingReleases.send(asked[i] as number, request, hear);
-      else this.#context.batchers[asked[i] as number]?.send(request, hear);
+    for (let i = 0; i < askedInstances.length; i++)
+      if (pendingReleases !== undefined) pendingReleases.send(askedInstances[i] as number, request, hear);
+      else this.#context.batchers[askedInstances[i] as number]?.send(request, hear);
     this.#context.sharedTimer.add(this);
   }
 
   onDue(): void {
-    const endMs = this.#terms.nowMs + Math.min(this.#maxWaitMs(), this.#terms.ttlMs);
+    const endMs = this.#params.nowMs + Math.min(this.#maxWaitMs(), this.#params.ttlMs);
     if (this.dueAtMs >= endMs || this.#context.sharedTimer.isClosing) this.#decide();
     else {
       this.dueAtMs = endMs;
@@ -87,25 +87,25 @@ class ClaimRelease implements Timed {
 
   #maxWaitMs(): number {
     const { settings, safeguards } = this.#context;
-    const { asked, isValid } = this.#terms;
-    const expected = asked.filter(
+    const { askedInstances, isValid } = this.#params;
+    const expected = askedInstances.filter(
       (index) => this.#answers[index] === undefined && mayReply(this.#context, index),
     );
-    if (!isValid || expected.length < this.#missing) return 0;
-    return replyWaitOf(settings, safeguards.failsFast ? 0 : undefined);
+    if (!isValid || expected.length < this.#confirmationsNeeded) return 0;
+    return replyTimeoutMs(settings, safeguards.failsFast ? 0 : undefined);
   }
 
   #onAnswer(answer: unknown, index: number): void {
     if (this.#isDecided) return;
     this.#answers[index] = answer;
-    this.#unanswered--;
-    if (countReleased(answer) === this.#terms.request.usual) this.#missing--;
-    if (this.#missing === 0 || this.#unanswered < this.#missing) this.#decide();
+    this.#unansweredCount--;
+    if (countReleased(answer) === this.#params.request.usual) this.#confirmationsNeeded--;
+    if (this.#confirmationsNeeded === 0 || this.#unansweredCount < this.#confirmationsNeeded) this.#decide();
   }
 
   #decide(): void {
     const { batchers, sharedTimer } = this.#context;
-    const { asked, request, lock } = this.#terms;
+    const { askedInstances, request, lock } = this.#params;
     this.#isDecided = true;
     sharedTimer.delete(this);
     const verdicts: ReleaseVerdict[] = [];
@@ -114,10 +114,11 @@ class ClaimRelease implements Timed {
       const { name } = (batchers[index] as RequestBatcher).instance;
       const answer = this.#answers[index];
       listeners = Math.max(listeners, countSubscribers(answer));
-      if (answer !== undefined) verdicts.push(readRelease(name, answer, request.usual ?? 1));
-      else verdicts.push({ instance: name, kind: asked.includes(index) ? 'unanswered' : 'not-asked' });
+      if (answer !== undefined) verdicts.push(parseReleaseVerdict(name, answer, request.usual ?? 1));
+      else
+        verdicts.push({ instance: name, kind: askedInstances.includes(index) ? 'unanswered' : 'not-asked' });
     }
     lock?.notified(listeners);
-    this.#resolve({ wasHeld: this.#missing === 0, verdicts });
+    this.#resolve({ wasHeld: this.#confirmationsNeeded === 0, verdicts });
   }
 }

@@ -15,7 +15,7 @@ interface Scope {
 
 class Scopes {
   readonly #storage = new AsyncLocalStorage<Scope>();
-  #open = 0;
+  #openCount = 0;
 
   /** Runs a callback in a new scope for this lock. */
   async run<T>(held: HeldLock, callback: () => Promise<T> | T): Promise<T> {
@@ -23,18 +23,18 @@ class Scopes {
     let outer = this.#storage.getStore();
     while (outer?.isOpen === false) outer = outer.outer;
     const scope: Scope = { held, outer, isOpen: true };
-    this.#open++;
+    this.#openCount++;
     try {
       return await this.#storage.run(scope, callback);
     } finally {
       scope.isOpen = false;
       // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process.
-      if (--this.#open === 0) this.#storage.disable();
+      if (--this.#openCount === 0) this.#storage.disable();
     }
   }
 
   /** The locks whose callbacks the caller is inside of, innermost first. */
-  enclosing(): readonly HeldLock[] {
+  enclosingLocks(): readonly HeldLock[] {
     const locks: HeldLock[] = [];
     for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer)
       if (scope.isOpen) locks.push(scope.held);

@@ -7,7 +7,7 @@
  */
 import type { Timer } from '../../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../core/request.ts';
-import { cannotVote, readExtension, readVote } from '../core/vote.ts';
+import { cannotVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 
@@ -32,7 +32,7 @@ export interface MaintainedLock {
 export class Upkeep {
   readonly #context: QuorumContext;
   readonly #lock: MaintainedLock;
-  readonly #unanswered: number[] = [];
+  readonly #unansweredByInstance: number[] = [];
   #timer: Timer | undefined;
 
   constructor(context: QuorumContext, lock: MaintainedLock) {
@@ -41,12 +41,12 @@ export class Upkeep {
   }
 
   /** Copies the lock to these instances, so that more than a bare quorum holds it. */
-  join(missing: readonly number[]): void {
+  copyToInstances(missing: readonly number[]): void {
     const { claim, token, isHeld, ttlLeftMs } = this.#lock;
     if (!isHeld || ttlLeftMs <= 0) return;
     for (const index of missing)
       this.#context.batchers[index]?.send(joinRequest(claim, ttlLeftMs, token), (answer) => {
-        const vote = readVote(answer);
+        const vote = parseVote(answer);
         if (cannotVote(vote)) this.#context.batchers[index]?.suspect();
         if (vote.kind === 'granted') this.#lock.onPlaced(index);
       });
@@ -72,12 +72,12 @@ export class Upkeep {
     );
     this.schedule();
     batchers.forEach((batcher, index) => {
-      const unanswered = this.#unanswered[index] ?? 0;
+      const unanswered = this.#unansweredByInstance[index] ?? 0;
       if (unanswered >= maxUnanswered) return;
-      this.#unanswered[index] = unanswered + 1;
+      this.#unansweredByInstance[index] = unanswered + 1;
       batcher.send(request, (answer) => {
-        const vote = readExtension(answer);
-        this.#unanswered[index] = 0;
+        const vote = parseExtensionVote(answer);
+        this.#unansweredByInstance[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (vote.kind === 'granted') this.#lock.onPlaced(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.

@@ -49,12 +49,12 @@ export class Backlog {
   /** @param isAnswered whether the server replied, as opposed to the client giving up */
   remove({ bytes, generation, isProbe }: BacklogEntry, isAnswered: boolean): void {
     if (generation !== this.#generation) return;
-    if (isProbe && isAnswered) this.forget();
+    if (isProbe && isAnswered) this.reset();
     else this.bytes -= bytes;
   }
 
   /** Stops counting the calls that were sent so far. Their replies are still delivered. */
-  forget(): void {
+  reset(): void {
     this.#generation++;
     this.bytes = 0;
   }

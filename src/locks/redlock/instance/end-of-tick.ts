@@ -6,13 +6,13 @@ import { nextTick } from '../../../base/event-loop.ts';
 
 export class EndOfTick {
   readonly #schedule: (callback: () => void) => void;
-  #due: (() => void)[] = [];
+  #callbacks: (() => void)[] = [];
   /** The number of ticks in which callbacks have run. It serves as an ID for the current tick. */
   count = 0;
   readonly #run = () => {
     this.count++;
-    const due = this.#due;
-    this.#due = [];
+    const due = this.#callbacks;
+    this.#callbacks = [];
     for (let i = 0; i < due.length; i++) due[i]?.();
   };
 
@@ -22,13 +22,13 @@ export class EndOfTick {
 
   /** Whether any callback is scheduled. */
   get isAwaited(): boolean {
-    return this.#due.length > 0;
+    return this.#callbacks.length > 0;
   }
 
   /** Schedules a callback to run once at the end of this tick. Callbacks run in the order in which they were added. */
   add(callback: () => void): void {
-    if (this.#due.length === 0) this.#schedule(this.#run);
-    this.#due.push(callback);
+    if (this.#callbacks.length === 0) this.#schedule(this.#run);
+    this.#callbacks.push(callback);
   }
 
   /** Resolves after all callbacks added so far have run. */

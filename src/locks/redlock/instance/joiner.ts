@@ -3,32 +3,35 @@ import type { Request } from '../core/request.ts';
 import type { ScriptName } from '../core/script.ts';
 
 /** Concatenates a batch of requests, and caches the result for the other instances that get the same batch. */
-export class Joiner {
-  readonly #last = new Map<ScriptName, readonly [parts: readonly Part[], whole: Request]>();
+export class RequestMerger {
+  readonly #lastMergeByScript = new Map<
+    ScriptName,
+    readonly [parts: readonly BatchEntry[], whole: Request]
+  >();
 
   /** Merges several requests for one script into a single request. */
-  join(parts: readonly Part[]): Request {
-    const { script } = (parts[0] as Part).request;
-    const last = this.#last.get(script);
-    if (last !== undefined && isSame(parts, last[0])) return last[1];
+  join(parts: readonly BatchEntry[]): Request {
+    const { script } = (parts[0] as BatchEntry).request;
+    const last = this.#lastMergeByScript.get(script);
+    if (last !== undefined && isSameBatch(parts, last[0])) return last[1];
     const keys: string[] = [];
     const args: string[] = [];
     for (let i = 0; i < parts.length; i++) {
-      const { request } = parts[i] as Part;
+      const { request } = parts[i] as BatchEntry;
       for (let j = 0; j < request.keys.length; j++) keys.push(request.keys[j] as string);
       for (let j = 0; j < request.args.length; j++) args.push(request.args[j] as string);
     }
     const whole: Request = { script, keys, args, alone: undefined };
-    this.#last.set(script, [parts, whole]);
+    this.#lastMergeByScript.set(script, [parts, whole]);
     return whole;
   }
 }
 
-interface Part {
+interface BatchEntry {
   readonly request: Request;
 }
 
-function isSame(parts: readonly Part[], others: readonly Part[]): boolean {
+function isSameBatch(parts: readonly BatchEntry[], others: readonly BatchEntry[]): boolean {
   if (parts.length !== others.length) return false;
   for (let i = 0; i < parts.length; i++) if (parts[i]?.request !== others[i]?.request) return false;
   return true;

@@ -9,7 +9,7 @@ import type { Request } from '../core/request.ts';
  * The maximum number of releases waiting for a retry. Newer ones are dropped, because the oldest matter most: their
  * locks were granted before the outage.
  */
-const MAX_RETRIES = 1_024;
+const MAX_PENDING_RETRIES = 1_024;
 const FIRST_DELAY_MS = 50;
 const MAX_DELAY_MS = 1_000;
 
@@ -34,7 +34,7 @@ export class ReleaseRetries {
   add(request: Request): void {
     const nowMs = this.#world.monotonicMs();
     const failedAtMs = this.#failedAtMs.get(request) ?? nowMs;
-    if (this.#isClosed || this.#waiting.size >= MAX_RETRIES) return;
+    if (this.#isClosed || this.#waiting.size >= MAX_PENDING_RETRIES) return;
     if (nowMs - failedAtMs >= (request.retryForMs ?? 0)) return;
     this.#failedAtMs.set(request, failedAtMs);
     this.#waiting.add(request);

@@ -4,20 +4,25 @@
  * then paid once for all of them. Never throws: if a call fails, the Error is the answer to each of its requests.
  */
 import { isError } from '../../../base/error.ts';
-import { microtask } from '../../../base/event-loop.ts';
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isReadOnly } from '../../../client/normalise-reply.ts';
 import { type Call, evaluate, evaluateOnDisk } from '../core/call.ts';
-import { buildCallArguments, type CallHead, type HeadsByDetection, layoutArgsOf } from '../core/call-head.ts';
-import { type Layout, recordKey, SlotRecords } from '../core/key.ts';
+import {
+  buildCallArguments,
+  type CallPrefix,
+  layoutArgsOf,
+  type PrefixesByDetection,
+} from '../core/call-head.ts';
+import { type KeyLayout, restartRecordKey, SlotRecords } from '../core/key.ts';
 import { parseAnswers } from '../core/reply.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { EndOfTick } from './end-of-tick.ts';
-import { Joiner } from './joiner.ts';
+import { RequestMerger } from './joiner.ts';
 import { ReleaseRetries } from './release-retries.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
@@ -27,7 +32,7 @@ const MAX_REQUESTS_IN_CALL = 128;
  * How many times a call is retried after a restart check. One retry isn't always enough, because the server may restart
  * again in between.
  */
-const MAX_CHECKS = 3;
+const MAX_RESTART_CHECK_RETRIES = 3;
 /** Matches the errors that sharded servers return for keys in different hash slots. */
 const CROSS_SLOT = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
@@ -37,8 +42,8 @@ export interface BatcherOptions {
   readonly slots?: readonly number[] | undefined;
   /** See `Safeguards.keyPrefix`. */
   readonly keyPrefix?: string | undefined;
-  readonly layout: Layout;
-  readonly heads: HeadsByDetection;
+  readonly layout: KeyLayout;
+  readonly heads: PrefixesByDetection;
   readonly policy: RestartPolicy;
   /** Called after the client has reconnected. */
   readonly onReconnect?: () => void;
@@ -55,7 +60,7 @@ export interface BatcherOptions {
   readonly endOfTick?: EndOfTick;
   /** Like `endOfTick`, but fires at the end of the event loop's turn. */
   readonly endOfTurn?: EndOfTick;
-  readonly joiner?: Joiner;
+  readonly joiner?: RequestMerger;
 }
 
 /**
@@ -67,19 +72,19 @@ const PROBE_EVERY_MS = 250;
 /** Receives the answer and the instance's index. */
 export type Listener = (answer: unknown, instance: number) => void;
 
-interface Queued {
+interface QueuedRequest {
   readonly request: Request;
   readonly listener: Listener;
 }
 
 /** A script call that hasn't been answered. */
 interface InFlightCall {
-  readonly batch: readonly Queued[];
-  readonly share: BacklogEntry;
+  readonly batch: readonly QueuedRequest[];
+  readonly backlogEntry: BacklogEntry;
   /** Whether `send` is still on the stack, so that an immediate reply has to be deferred. */
   isInSend: boolean;
   /** How many times it has been repeated after a restart check. */
-  checks: number;
+  restartCheckRetries: number;
 }
 
 export class RequestBatcher {
@@ -93,7 +98,7 @@ export class RequestBatcher {
   readonly #index: number;
   readonly #closing = new AbortController();
   readonly #signal = this.#closing.signal;
-  readonly #record: string;
+  readonly #recordKey: string;
   readonly #restartCheck: RestartCheck;
   readonly #releaseRetries: ReleaseRetries;
   /**
@@ -103,7 +108,7 @@ export class RequestBatcher {
   #slotRecords: SlotRecords | undefined;
   readonly #endOfTick: EndOfTick;
   readonly #endOfTurn: EndOfTick;
-  readonly #joiner: Joiner;
+  readonly #merger: RequestMerger;
   readonly #flush = () => {
     const batch = this.#waiting;
     this.#waiting = [];
@@ -111,7 +116,7 @@ export class RequestBatcher {
     if (!this.#expectsBatch) this.#call(batch);
     else this.#sendGroups(batch);
   };
-  #waiting: Queued[] = [];
+  #waiting: QueuedRequest[] = [];
   /** Whether the last batch had several requests, in which case more are expected. */
   #expectsBatch = false;
   readonly #backlog: Backlog;
@@ -120,8 +125,8 @@ export class RequestBatcher {
   /** Stored in a field, because the instance only holds this listener weakly. */
   readonly #onReconnect = () => {
     if (this.#signal.aborted) return;
-    this.#backlog.forget();
-    this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#record] : undefined);
+    this.#backlog.reset();
+    this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#recordKey] : undefined);
     this.#releaseRetries.flush();
     this.#options.onReconnect?.();
   };
@@ -143,11 +148,11 @@ export class RequestBatcher {
       onChecked: (record, result) => this.#onChecked(record, result),
     });
     this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));
-    this.#record = recordKey(options.prefix);
+    this.#recordKey = restartRecordKey(options.prefix);
     this.#endOfTick = options.endOfTick ?? new EndOfTick();
     this.#endOfTurn = options.endOfTurn ?? new EndOfTick((callback) => options.world.defer(callback));
-    this.#joiner = options.joiner ?? new Joiner();
-    if (instance.isCluster === true) this.#useSlots();
+    this.#merger = options.joiner ?? new RequestMerger();
+    if (instance.isCluster === true) this.#enableSlotRecords();
     instance.onReconnect?.(this.#onReconnect);
   }
 
@@ -211,7 +216,7 @@ export class RequestBatcher {
    * cluster has one per hash slot, so this returns the one in the slot of `key`.
    */
   recordBeside(key: string): string {
-    return this.#slotRecords === undefined ? this.#record : this.#slotRecords.beside(key);
+    return this.#slotRecords === undefined ? this.#recordKey : this.#slotRecords.recordKeyInSlotOf(key);
   }
 
   async close(): Promise<void> {
@@ -220,49 +225,52 @@ export class RequestBatcher {
     await this.instance.close?.();
   }
 
-  #onChecked(record: string, { policy, signs, id, graceLeftMs }: CheckResult): void {
-    if (policy !== '') warnOfEviction(this.instance.name, policy);
-    if (signs === 'none' && this.#options.policy.mode === 'record')
+  #onChecked(record: string, { evictionPolicy, availableDetections, id, graceLeftMs }: CheckResult): void {
+    if (evictionPolicy !== '') warnOfEviction(this.instance.name, evictionPolicy);
+    if (availableDetections === 'none' && this.#options.policy.mode === 'record')
       warnOfUnknownServer(this.instance.name, id !== '');
     if (graceLeftMs > 0) this.#options.onGrace?.(record, graceLeftMs);
   }
 
-  #useSlots(): void {
+  #enableSlotRecords(): void {
     this.#slotRecords ??= new SlotRecords(this.#options.prefix, this.#options.keyPrefix);
   }
 
-  #headOf({ script }: Request): CallHead {
-    return this.#options.heads(this.#restartCheck.sign)[script];
+  #callPrefixOf({ script }: Request): CallPrefix {
+    return this.#options.heads(this.#restartCheck.detection)[script];
   }
 
-  #sendGroups(batch: readonly Queued[]): void {
+  #sendGroups(batch: readonly QueuedRequest[]): void {
     for (const group of groupsOf(batch, this.#slotRecords)) {
-      const size = this.#headOf((group[0] as Queued).request).isUnbatched === true ? 1 : MAX_REQUESTS_IN_CALL;
+      const size =
+        this.#callPrefixOf((group[0] as QueuedRequest).request).isUnbatched === true
+          ? 1
+          : MAX_REQUESTS_IN_CALL;
       for (let from = 0; from < group.length; from += size) this.#call(group.slice(from, from + size));
     }
   }
 
-  #call(batch: readonly Queued[], isInSend = false): void {
-    const share = this.#backlog.add(batch);
-    if (share !== undefined) this.#evaluate({ batch, share, isInSend, checks: 0 });
+  #call(batch: readonly QueuedRequest[], isInSend = false): void {
+    const backlogEntry = this.#backlog.add(batch);
+    if (backlogEntry !== undefined) this.#evaluate({ batch, backlogEntry, isInSend, restartCheckRetries: 0 });
     else this.#deliver(batch, new Error('stalled: too many requests are waiting for a reply'));
   }
 
   /** Sends a batch as one script call. */
   #evaluate(flight: InFlightCall): void {
     const { batch } = flight;
-    const { request } = batch[0] as Queued;
-    const head = this.#headOf(request);
+    const { request } = batch[0] as QueuedRequest;
+    const head = this.#callPrefixOf(request);
     const first = this.#firstKeyOf(request, head);
-    if (head.needsCheck === true) this.#restartCheck.use(first);
+    if (head.needsCheck === true) this.#restartCheck.beforeCall(first);
     const { keys, args } = this.#callArgumentsOf(
-      batch.length === 1 ? request : this.#joiner.join(batch),
+      batch.length === 1 ? request : this.#merger.join(batch),
       head,
       first,
     );
     const call: Call = { script: this.#options.scripts[request.script], keys, args, signal: this.#signal };
     const receive = (reply: unknown): void => {
-      if (flight.isInSend) microtask(() => receive(reply));
+      if (flight.isInSend) realQueueMicrotask(() => receive(reply));
       else this.#receive(flight, first, reply);
     };
     if (head.onDiskWithinMs === undefined) this.#isAsync = evaluate(this.instance, call, receive);
@@ -270,14 +278,14 @@ export class RequestBatcher {
     flight.isInSend = false;
   }
 
-  #firstKeyOf({ firstKey, keys }: Request, head: CallHead): string {
-    if (this.#slotRecords === undefined) return firstKey ?? this.#record;
+  #firstKeyOf({ firstKey, keys }: Request, head: CallPrefix): string {
+    if (this.#slotRecords === undefined) return firstKey ?? this.#recordKey;
     const key = keys[0] ?? '';
-    return head.keys === 'any' ? key : (firstKey ?? this.#slotRecords.beside(key));
+    return head.keys === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
   }
 
   /** The arrays are cached on the request and shared by all instances, unless the first key depends on the hash slot. */
-  #callArgumentsOf(request: Request, head: CallHead, first: string): CallArguments {
+  #callArgumentsOf(request: Request, head: CallPrefix, first: string): CallArguments {
     if (this.#slotRecords !== undefined) return buildCallArguments(request, head, first);
     if (request.alone?.head !== head) request.alone = buildCallArguments(request, head, first);
     return request.alone;
@@ -288,13 +296,14 @@ export class RequestBatcher {
    * or after running the restart check.
    */
   #receive(flight: InFlightCall, record: string, reply: unknown): void {
-    const head = this.#headOf((flight.batch[0] as Queued).request);
+    const head = this.#callPrefixOf((flight.batch[0] as QueuedRequest).request);
     if (isError(reply)) {
       if (isReadOnly(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
-      if (record === this.#record && CROSS_SLOT.test(reply.message)) this.#resendBySlot(flight);
+      if (record === this.#recordKey && CROSS_SLOT.test(reply.message)) this.#resendBySlot(flight);
       else this.#settle(flight, reply);
-    } else if (head.needsCheck === true && !this.#restartCheck.trusts(record, reply)) {
-      if (flight.checks++ < MAX_CHECKS) void this.#resendChecked(flight, record);
+    } else if (head.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
+      if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)
+        void this.#resendAfterRestartCheck(flight, record);
       else this.#settle(flight, new Error("the server's identity changes with every request"));
     } else {
       // An instance that can't grant locks still answers releases, so only a vote clears the suspicion.
@@ -303,7 +312,7 @@ export class RequestBatcher {
     }
   }
 
-  async #resendChecked(flight: InFlightCall, record: string): Promise<void> {
+  async #resendAfterRestartCheck(flight: InFlightCall, record: string): Promise<void> {
     const error = await this.#restartCheck.check(record);
     if (error === undefined) this.#evaluate(flight);
     else this.#receive(flight, record, error);
@@ -313,14 +322,14 @@ export class RequestBatcher {
    * Resends a batch after a CROSSSLOT error, which reveals that the single address leads to a sharded server. From now
    * on, requests are grouped by hash slot, and each slot has its own key for the restart record.
    */
-  #resendBySlot({ batch, share }: InFlightCall): void {
-    this.#useSlots();
-    this.#backlog.remove(share, true);
+  #resendBySlot({ batch, backlogEntry }: InFlightCall): void {
+    this.#enableSlotRecords();
+    this.#backlog.remove(backlogEntry, true);
     this.#sendGroups(batch);
   }
 
-  #settle({ batch, share }: InFlightCall, reply: unknown): void {
-    this.#backlog.remove(share, !isError(reply));
+  #settle({ batch, backlogEntry }: InFlightCall, reply: unknown): void {
+    this.#backlog.remove(backlogEntry, !isError(reply));
     this.#deliver(batch, reply);
   }
 
@@ -328,10 +337,10 @@ export class RequestBatcher {
    * Passes each request its answer. An error goes to all requests. So does a malformed reply, wrapped in an array so
    * that it can't be mistaken for a vote.
    */
-  #deliver(batch: readonly Queued[], reply: unknown): void {
+  #deliver(batch: readonly QueuedRequest[], reply: unknown): void {
     if (reply === batch.length) {
       for (let i = 0; i < batch.length; i++) {
-        const queued = batch[i] as Queued;
+        const queued = batch[i] as QueuedRequest;
         queued.listener(expectedAnswerOf(queued), this.#index);
       }
       return;
@@ -351,8 +360,11 @@ export class RequestBatcher {
  * Groups requests by script. If `slots` is set, because one script call can only use keys of one hash slot, they are
  * also grouped by slot. The groups are in the order of their first requests.
  */
-function groupsOf(batch: readonly Queued[], slots: SlotRecords | undefined): Iterable<readonly Queued[]> {
-  const groups = new Map<string, Queued[]>();
+function groupsOf(
+  batch: readonly QueuedRequest[],
+  slots: SlotRecords | undefined,
+): Iterable<readonly QueuedRequest[]> {
+  const groups = new Map<string, QueuedRequest[]>();
   for (const queued of batch) {
     const { script, keys } = queued.request;
     const name = slots === undefined ? script : `${script} ${slots.slotOf(keys[0] ?? '')}`;
@@ -363,6 +375,6 @@ function groupsOf(batch: readonly Queued[], slots: SlotRecords | undefined): Ite
   return groups.values();
 }
 
-function expectedAnswerOf({ request }: Queued): number {
+function expectedAnswerOf({ request }: QueuedRequest): number {
   return request.usual ?? 1;
 }

@@ -18,14 +18,14 @@ const MAX_SLEEP_MS = 20;
  * being read, because the event loop runs timers before I/O. So the check for expired timeouts is deferred until those
  * replies have been read.
  */
-const BUSY_MS = 1;
+const BUSY_THRESHOLD_MS = 1;
 
 /** An operation with a timeout. */
-export interface Timed {
+export interface TimedOperation {
   /** The time at which the timeout expires, on the monotonic clock. */
   readonly dueAtMs: number;
   /** The operation's position in the timer's list while it is scheduled. Only SharedTimer sets it. */
-  timerLink?: Link<Timed> | undefined;
+  timerLink?: Link<TimedOperation> | undefined;
   /** Called once, when the timeout expires. */
   onDue(): void;
   /** Cancels the operation because the Redlock is closing. */
@@ -36,7 +36,7 @@ export class SharedTimer {
   /** Set by `fireAll`. From then on, operations must not extend their timeouts. */
   isClosing = false;
   readonly #world: World;
-  readonly #waiting = new LinkedList<Timed>();
+  readonly #waiting = new LinkedList<TimedOperation>();
   #timer: Timer | undefined;
   /** The time at which the timer will fire, or Infinity if no timer is set. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
@@ -46,12 +46,12 @@ export class SharedTimer {
   }
 
   /** Schedules `timed`, and keeps the process alive until it is due. */
-  add(timed: Timed): void {
+  add(timed: TimedOperation): void {
     timed.timerLink ??= this.#waiting.add(timed);
     if (timed.dueAtMs < this.#wakesAtMs) this.#wakeAt(timed.dueAtMs);
   }
 
-  delete(timed: Timed): void {
+  delete(timed: TimedOperation): void {
     if (timed.timerLink === undefined) return;
     this.#waiting.remove(timed.timerLink);
     timed.timerLink = undefined;
@@ -87,7 +87,7 @@ export class SharedTimer {
 
   #wake(): void {
     this.#timer = undefined;
-    const isBusy = this.#world.monotonicMs() > this.#wakesAtMs + BUSY_MS;
+    const isBusy = this.#world.monotonicMs() > this.#wakesAtMs + BUSY_THRESHOLD_MS;
     // This value stops `add` from setting a new timer until `#checkTimeouts` has fired the timeouts that are due.
     this.#wakesAtMs = Number.NEGATIVE_INFINITY;
     if (isBusy) this.#world.defer(() => this.#checkTimeouts());

@@ -1,6 +1,6 @@
 /** Process warnings about servers on which two clients could get the same lock. Each is printed once per process. */
 
-const printed = new Set<string>();
+const printedWarnings = new Set<string>();
 
 export function warnOfEviction(instance: string, policy: string): void {
   warnOnce(
@@ -35,7 +35,7 @@ export function warnOfDatabase(db: number): void {
 }
 
 function warnOnce(code: string, message: string): void {
-  if (printed.has(message)) return;
-  printed.add(message);
+  if (printedWarnings.has(message)) return;
+  printedWarnings.add(message);
   process.emitWarning(message, { type: 'TidelockWarning', code });
 }

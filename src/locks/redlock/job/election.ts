@@ -6,7 +6,7 @@ import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
 import type { LockOptions } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
-import { type LockCallback, scoped } from '../using.ts';
+import { type LockCallback, withLockScope } from '../using.ts';
 import { sleep, wakerOf } from '../wait/sleep.ts';
 import { inspect, type LockHolder } from './inspect.ts';
 
@@ -26,7 +26,7 @@ export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'max
  * Each attempt to become the leader times out after this long and starts over, so that an outage gets reported. The
  * process then loses its place in the queue.
  */
-const CAMPAIGN_MS = 10_000;
+const CAMPAIGN_TIMEOUT_MS = 10_000;
 /** After its callback has thrown, a process lets the others go first for this long. */
 const PAUSE_AFTER_ERROR_MS = 1_000;
 /** How long `resign` waits for the callback to stop before it releases the lock anyway. */
@@ -51,7 +51,7 @@ export class Election {
   /** @internal */
   constructor(locks: QuorumLocks, name: string, callback: LockCallback<unknown>, options: ElectOptions) {
     const { signal, onError = warn, ...terms } = options;
-    const lockOptions = { ...terms, waitMs: CAMPAIGN_MS, signal: this.#resigning.signal };
+    const lockOptions = { ...terms, waitMs: CAMPAIGN_TIMEOUT_MS, signal: this.#resigning.signal };
     parseRequest(locks.context, name, lockOptions);
     this.#locks = locks;
     this.#name = name;
@@ -97,7 +97,7 @@ export class Election {
     const lock = this.#lock;
     this.#resigning.abort();
     lock?.held.interrupt('is about to be released: resign() was called');
-    if (lock !== undefined && scopes.enclosing().includes(lock.held)) return;
+    if (lock !== undefined && scopes.enclosingLocks().includes(lock.held)) return;
     await sleep(this.#locks.context.settings.world, RESIGN_TIMEOUT_MS, undefined, wakerOf(this.#done));
     await lock?.release();
   }
@@ -120,7 +120,8 @@ export class Election {
         .campaign(this.#name, options, (lock) => (term = this.#lead(lock, callback)))
         .then(
           () => undefined,
-          (error: unknown) => (cancellation.isCancelled || isExpected(error) ? undefined : { error }),
+          (error: unknown) =>
+            cancellation.isCancelled || isExpectedElectionError(error) ? undefined : { error },
         );
       // After the lock is lost, `using` soon stops waiting for the callback. Wait for it here, so that this process
       // never runs two leader callbacks at once.
@@ -145,7 +146,7 @@ export class Election {
     if (this.#resigning.signal.aborted) return undefined;
     this.#lock = lock;
     try {
-      await scoped(callback)(lock);
+      await withLockScope(callback)(lock);
       if (!signal.aborted)
         await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
       return undefined;
@@ -159,7 +160,7 @@ export class Election {
  * Whether the error is a normal part of an election: another process is the leader, or this process has lost the
  * leadership.
  */
-function isExpected(error: unknown): boolean {
+function isExpectedElectionError(error: unknown): boolean {
   return error instanceof LockLost || (error instanceof LockUnavailable && error.isContention);
 }
 

@@ -7,7 +7,7 @@ import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
-import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, resourcesOf } from '../quorum/option.ts';
+import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
@@ -77,7 +77,7 @@ export async function forceRelease(
     resource: name,
     action: 'release',
     request: releaseRequest({ resources: [keys], value }, 'waiters', 0, revokedMs),
-    read: countReleased,
+    parse: countReleased,
   });
   return counts.includes(1);
 }
@@ -93,7 +93,7 @@ export function extractLabel(value: string): string {
 
 function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: InspectOptions): ResourceKeys {
   context.cancellations.throwIfClosed();
-  const [resource = ''] = resourcesOf(name);
+  const [resource = ''] = normalizeResources(name);
   const { prefix } = context.settings;
   if (slot === undefined) return keysOf(prefix, resource);
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
@@ -107,7 +107,7 @@ async function findHolder(
     resource: keys.resource,
     action: 'inspect',
     request: peekRequest(keys),
-    read: parseHolderReport,
+    parse: parseHolderReport,
   });
   return holderOf(sightings, context.quorum);
 }

@@ -9,7 +9,13 @@ import { scheduleRequest } from '../core/request.ts';
 import { LockUnavailable } from '../failure/error.ts';
 import type { Lock } from '../lock.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
-import { checkInteger, type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, termsOf } from '../quorum/option.ts';
+import {
+  checkInteger,
+  type LockOptions,
+  MAX_DURATION_MS,
+  MIN_TTL_MS,
+  resolveLockOptions,
+} from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import type { LockCallback } from '../using.ts';
@@ -36,7 +42,7 @@ export async function runOnce<T>(
 ): Promise<Outcome<T>> {
   const { settings, cancellations } = locks.context;
   checkInteger('periodMs', periodMs, MIN_TTL_MS, MAX_DURATION_MS);
-  const untilMs = settings.world.monotonicMs() + termsOf(settings, { ...options, waitMs }).waitMs;
+  const untilMs = settings.world.monotonicMs() + resolveLockOptions(settings, { ...options, waitMs }).waitMs;
   let hasHeld = false;
   const runIfDue = async (lock: Lock): Promise<Outcome<T>> => {
     hasHeld = true;
@@ -66,7 +72,7 @@ async function claimPeriod(context: QuorumContext, name: string, periodMs: numbe
     resource: name,
     action: 'read the schedule of',
     request: scheduleRequest(key, periodMs),
-    read: (answer, instance) => {
+    parse: (answer, instance) => {
       const [word, nextDue] = fieldsOf(answer);
       return word === 'due' || word === 'early' ? { instance, nextDue } : undefined;
     },
@@ -83,7 +89,7 @@ async function claimPeriod(context: QuorumContext, name: string, periodMs: numbe
       const nextDue = readings.find((reading) => reading.instance === instance)?.nextDue;
       return nextDue === undefined ? undefined : scheduleRequest(key, periodMs, nextDue);
     },
-    read: (answer) => fieldsOf(answer)[0] === 'stored' || undefined,
+    parse: (answer) => fieldsOf(answer)[0] === 'stored' || undefined,
   });
   return true;
 }

@@ -9,7 +9,7 @@ import { readQuorumOf } from '../core/quorum.ts';
 import { adoptRequest, type Claim } from '../core/request.ts';
 import { LockLost, type Verdict } from '../failure/error.ts';
 import type { Ticket } from '../hold/ticket.ts';
-import type { Terms } from '../quorum/option.ts';
+import type { ResolvedLockOptions } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type LockKind, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
 import { permitKeysOf } from './semaphore.ts';
@@ -26,18 +26,18 @@ export class AdoptedKind implements LockKind {
    * Empty, so that the adopter skips this process's LocalQueue. Waiting there would be pointless, because the callers
    * in it can't get the lock until the adopter has released it.
    */
-  readonly queues: readonly string[] = [];
+  readonly localQueueNames: readonly string[] = [];
   readonly keepsTurn = false;
-  readonly longestWaitMs = MAX_POLL_INTERVAL_MS;
+  readonly maxRetryDelayMs = MAX_POLL_INTERVAL_MS;
   readonly #context: QuorumContext;
   readonly #ticket: Ticket;
   readonly #keys: readonly ResourceKeys[];
   readonly #ttlMs: number;
-  #splits = 0;
+  #splitVoteCount = 0;
 
   constructor(
     context: QuorumContext,
-    { keys, terms }: { readonly keys: readonly ResourceKeys[]; readonly terms: Terms },
+    { keys, terms }: { readonly keys: readonly ResourceKeys[]; readonly terms: ResolvedLockOptions },
     ticket: Ticket,
   ) {
     const { prefix, resources, slot } = ticket;
@@ -48,7 +48,7 @@ export class AdoptedKind implements LockKind {
     this.channels = this.#keys.map(({ lock }) => lock);
   }
 
-  ask(value: string): RoundRequest {
+  buildRequest(value: string): RoundRequest {
     const { slot } = this.#ticket;
     const { tombstoneMs } = this.#context.settings;
     const claim: Claim = { resources: this.#keys, value, ...(slot !== undefined && { slot }) };
@@ -65,7 +65,7 @@ export class AdoptedKind implements LockKind {
   refused(verdicts: readonly Verdict[]): boolean {
     const { quorum, settings } = this.#context;
     if (verdicts.filter(({ kind }) => kind === 'lost').length < readQuorumOf(quorum)) return false;
-    if (verdicts.some(({ kind }) => kind === 'granted') && this.#splits++ < MAX_SPLIT_VOTE_RETRIES)
+    if (verdicts.some(({ kind }) => kind === 'granted') && this.#splitVoteCount++ < MAX_SPLIT_VOTE_RETRIES)
       return false;
     throw new LockLost({
       resources: this.#ticket.resources,
@@ -76,5 +76,5 @@ export class AdoptedKind implements LockKind {
     });
   }
 
-  over(): void {}
+  onFinished(): void {}
 }

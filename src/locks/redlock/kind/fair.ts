@@ -13,7 +13,7 @@ import { keysOf, type ResourceKeys } from '../core/key.ts';
 import { queueRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { ExclusiveKind, type LockKindTerms } from './lock-kind.ts';
+import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
 
 /**
  * How long a waiter's place in the queue lasts without renewal, measured on the Redis instance's clock. This is how a
@@ -21,13 +21,13 @@ import { ExclusiveKind, type LockKindTerms } from './lock-kind.ts';
  */
 const QUEUE_ENTRY_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
-const RENEW_MS = 500;
+const RENEW_INTERVAL_MS = 500;
 /**
  * Special tickets for leaving the queue. LEAVE: the waiter has the lock, and its release will wake the next waiter.
- * GIVE_UP: the script must wake the next waiter now.
+ * GIVE_UP_TICKET: the script must wake the next waiter now.
  */
-const LEAVE = -1;
-const GIVE_UP = -2;
+const LEAVE_TICKET = -1;
+const GIVE_UP_TICKET = -2;
 
 /** The keys of one resource's queue. */
 export interface QueueKeys {
@@ -45,7 +45,7 @@ export function queueKeysOf(prefix: string, { resource }: ResourceKeys): QueueKe
 
 /** A waiter's position on one instance: how many are ahead of it, and its ticket. */
 interface QueuePosition {
-  readonly before: number;
+  readonly aheadCount: number;
   readonly ticket: number;
 }
 
@@ -54,11 +54,11 @@ export class FairKind extends ExclusiveKind {
   readonly #keys: readonly QueueKeys[];
   readonly #waiter: string;
   #ticket = 0;
-  #firstSinceMs: number | undefined;
+  #firstInQueueSinceMs: number | undefined;
 
   constructor(
     context: QuorumContext,
-    terms: LockKindTerms & { readonly waiter: string },
+    terms: LockKindParams & { readonly waiter: string },
     want?: (ms: number) => void,
   ) {
     super(terms, want);
@@ -67,20 +67,21 @@ export class FairKind extends ExclusiveKind {
     this.#waiter = terms.waiter;
     this.channels = [...this.channels, ...this.#keys.map(({ queue }) => queue)];
     // Callers in this process wait in the queues in Redis, like all others.
-    this.queues = [];
+    this.localQueueNames = [];
   }
 
-  override get longestWaitMs(): number {
-    return RENEW_MS;
+  override get maxRetryDelayMs(): number {
+    return RENEW_INTERVAL_MS;
   }
 
   /**
    * Renews this waiter's place, and returns whether it is first in the queue on a quorum of instances. If too few
    * instances answer, this returns true, so that the following attempt to acquire the lock reports why they failed.
    */
-  async mayAsk(): Promise<boolean> {
+  async mayRequest(): Promise<boolean> {
     const nowMs = this.#context.settings.world.monotonicMs();
-    if (this.#firstSinceMs !== undefined && nowMs - this.#firstSinceMs < RENEW_MS) return true;
+    if (this.#firstInQueueSinceMs !== undefined && nowMs - this.#firstInQueueSinceMs < RENEW_INTERVAL_MS)
+      return true;
     let positions = await this.#enqueue();
     const ticket = Math.max(...positions.map((place) => place.ticket), this.#ticket);
     const isSettled = positions.every((place) => place.ticket === ticket);
@@ -88,14 +89,14 @@ export class FairKind extends ExclusiveKind {
     if (!isSettled) positions = await this.#enqueue();
     const { votes } = this.#context.quorum;
     const isFirst =
-      positions.length < votes || positions.filter(({ before }) => before === 0).length >= votes;
-    this.#firstSinceMs = isFirst ? nowMs : undefined;
+      positions.length < votes || positions.filter(({ aheadCount }) => aheadCount === 0).length >= votes;
+    this.#firstInQueueSinceMs = isFirst ? nowMs : undefined;
     return isFirst;
   }
 
-  override over(isAcquired: boolean): void {
-    super.over(isAcquired);
-    const ticket = isAcquired ? LEAVE : GIVE_UP;
+  override onFinished(isAcquired: boolean): void {
+    super.onFinished(isAcquired);
+    const ticket = isAcquired ? LEAVE_TICKET : GIVE_UP_TICKET;
     const request = queueRequest(this.#keys, this.#waiter, ticket, QUEUE_ENTRY_TTL_MS);
     for (const batcher of this.#context.batchers) batcher.send(request, () => {});
   }
@@ -107,8 +108,8 @@ export class FairKind extends ExclusiveKind {
   #enqueue(): Promise<readonly QueuePosition[]> {
     return askAll(this.#context, {
       request: queueRequest(this.#keys, this.#waiter, this.#ticket, QUEUE_ENTRY_TTL_MS),
-      ttlMs: this.terms.ttlMs,
-      read: parsePosition,
+      ttlMs: this.params.ttlMs,
+      parse: parsePosition,
       isEnough: (positions) => isDecided(positions, this.#context.quorum.votes),
     });
   }
@@ -119,12 +120,12 @@ export class FairKind extends ExclusiveKind {
  * the caller waits for the remaining instances, so that one stale instance doesn't hold it back.
  */
 function isDecided(positions: readonly QueuePosition[], votes: number): boolean {
-  const first = positions.filter(({ before }) => before === 0).length;
+  const first = positions.filter(({ aheadCount }) => aheadCount === 0).length;
   return first >= votes || positions.length - first >= votes;
 }
 
 function parsePosition(answer: unknown): QueuePosition | undefined {
   if (!Array.isArray(answer) || textOf(answer[0]) !== 'place') return undefined;
-  const [before, ticket] = [numberOf(answer[1]), numberOf(answer[2])];
-  return before >= 0 && ticket >= 0 ? { before, ticket } : undefined;
+  const [aheadCount, ticket] = [numberOf(answer[1]), numberOf(answer[2])];
+  return aheadCount >= 0 && ticket >= 0 ? { aheadCount, ticket } : undefined;
 }

@@ -7,18 +7,18 @@
  */
 import { type Claim, gatherRequest, releaseRequest } from '../core/request.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { ExclusiveKind, type LockKindTerms, type RoundRequest } from './lock-kind.ts';
+import { ExclusiveKind, type LockKindParams, type RoundRequest } from './lock-kind.ts';
 
 const RESERVE_AFTER_MS = 1_000;
 
-export class GatherKind extends ExclusiveKind {
+export class MultiResourceKind extends ExclusiveKind {
   readonly #context: QuorumContext;
   #ticket: number;
   #reservation: Claim | undefined;
   #reservationMs = RESERVE_AFTER_MS;
   #reservedUntilMs: number;
 
-  constructor(context: QuorumContext, terms: LockKindTerms, want: (ms: number) => void) {
+  constructor(context: QuorumContext, terms: LockKindParams, want: (ms: number) => void) {
     super(terms, want);
     const { world } = context.settings;
     this.#context = context;
@@ -26,8 +26,8 @@ export class GatherKind extends ExclusiveKind {
     this.#reservedUntilMs = world.monotonicMs() + RESERVE_AFTER_MS;
   }
 
-  override ask(value: string): RoundRequest {
-    const { keys, ttlMs, hint } = this.terms;
+  override buildRequest(value: string): RoundRequest {
+    const { keys, ttlMs, tokenHint } = this.params;
     const nowMs = this.#context.settings.world.monotonicMs();
     if (nowMs >= this.#reservedUntilMs) {
       this.#giveUpReservations();
@@ -37,14 +37,14 @@ export class GatherKind extends ExclusiveKind {
       this.#reservationMs *= 2;
       this.#reservedUntilMs = nowMs + this.#reservationMs;
     }
-    if (this.#reservation === undefined) return super.ask(value);
+    if (this.#reservation === undefined) return super.buildRequest(value);
     const claim: Claim = { resources: keys, value };
     const place = { ticket: this.#ticket, reservation: this.#reservation.value };
-    return { claim, request: gatherRequest(claim, ttlMs, hint(), place) };
+    return { claim, request: gatherRequest(claim, ttlMs, tokenHint(), place) };
   }
 
-  override over(isAcquired: boolean): void {
-    super.over(isAcquired);
+  override onFinished(isAcquired: boolean): void {
+    super.onFinished(isAcquired);
     // On a single server, the grant has replaced the reservations.
     if (!isAcquired || this.#context.batchers.length > 1) this.#giveUpReservations();
   }
@@ -53,7 +53,7 @@ export class GatherKind extends ExclusiveKind {
     const claim = this.#reservation;
     if (claim === undefined) return;
     const leave = gatherRequest(claim, 0, 0, { ticket: this.#ticket, reservation: claim.value });
-    const release = releaseRequest(claim, 'waiters', this.terms.ttlMs);
+    const release = releaseRequest(claim, 'waiters', this.params.ttlMs);
     for (const batcher of this.#context.batchers)
       for (const request of [leave, release]) batcher.send(request, () => {});
   }

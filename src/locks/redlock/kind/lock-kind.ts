@@ -5,7 +5,7 @@
  */
 
 import type { ResourceKeys } from '../core/key.ts';
-import { acquireRequest, type Claim, type Request, shareRequest } from '../core/request.ts';
+import { acquireRequest, type Claim, type Request, readLockRequest } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
 
 /** The request of one round. */
@@ -25,7 +25,7 @@ export interface LockKind {
    */
   readonly channels: readonly string[];
   /** Names of the queues in this process in which the caller waits for its turn. */
-  readonly queues: readonly string[];
+  readonly localQueueNames: readonly string[];
   /**
    * If true, the next caller in this process must wait until this lock is no longer held. If false, the next caller may
    * make its attempt as soon as this lock has been acquired.
@@ -39,28 +39,28 @@ export interface LockKind {
    * Resolves to true if it is this caller's turn to request the lock. Only lock kinds that decide the order of callers
    * themselves implement this method.
    */
-  mayAsk?(): Promise<boolean>;
+  mayRequest?(): Promise<boolean>;
   /** Builds the request for the next round. @param value identifies the holder */
-  ask(value: string): RoundRequest;
+  buildRequest(value: string): RoundRequest;
   /**
    * Called after a round has failed to acquire the lock. Return true to retry immediately. An implementation must limit
    * how many times in a row it returns true.
    */
   refused(verdicts: readonly Verdict[]): Promise<boolean> | boolean;
   /** The maximum time to wait before the next round, even if the current holder's lock has a longer TTL remaining. */
-  readonly longestWaitMs: number;
+  readonly maxRetryDelayMs: number;
   /** Replaces the `retry` option after any refusal but a split vote. */
   retryDelayMs?(): number;
   /** Called when the acquisition has finished, with or without a lock. */
-  over(isAcquired: boolean): void;
+  onFinished(isAcquired: boolean): void;
 }
 
 /** The constructor arguments that all kinds share. */
-export interface LockKindTerms {
+export interface LockKindParams {
   readonly keys: readonly ResourceKeys[];
   readonly ttlMs: number;
   /** Returns the highest value of the fencing token counter that this client currently knows of. */
-  readonly hint: () => number;
+  readonly tokenHint: () => number;
 }
 
 /** A waiting caller retries at least this often, because a subscription can fail silently. */
@@ -69,10 +69,10 @@ export const MAX_POLL_INTERVAL_MS = 1_000;
 /** A mutex, and the writer's side of a read/write lock. Most other kinds only override a part of it. */
 export class ExclusiveKind implements LockKind {
   channels: readonly string[];
-  queues: readonly string[];
+  localQueueNames: readonly string[];
   readonly keepsTurn: boolean = true;
   readonly queued: ResourceKeys | undefined;
-  protected readonly terms: LockKindTerms;
+  protected readonly params: LockKindParams;
   readonly #blockReaders: ((ms: number) => void) | undefined;
   #hasBlockedReaders = false;
 
@@ -80,22 +80,22 @@ export class ExclusiveKind implements LockKind {
    * @param want asks all instances to admit no new readers for the given time. It is undefined for callers with
    * `waitMs: 0`
    */
-  constructor(terms: LockKindTerms, want?: (ms: number) => void, queued?: ResourceKeys) {
+  constructor(terms: LockKindParams, want?: (ms: number) => void, queued?: ResourceKeys) {
     this.queued = queued;
-    this.terms = terms;
+    this.params = terms;
     this.#blockReaders = want;
     this.channels = terms.keys.map(({ channel }) => channel);
-    this.queues = terms.keys.map(({ resource }) => resource);
+    this.localQueueNames = terms.keys.map(({ resource }) => resource);
   }
 
-  get longestWaitMs(): number {
+  get maxRetryDelayMs(): number {
     return MAX_POLL_INTERVAL_MS;
   }
 
-  ask(value: string): RoundRequest {
-    const { keys, ttlMs, hint } = this.terms;
+  buildRequest(value: string): RoundRequest {
+    const { keys, ttlMs, tokenHint } = this.params;
     const claim: Claim = { resources: keys, value };
-    return { claim, request: acquireRequest(claim, ttlMs, hint()) };
+    return { claim, request: acquireRequest(claim, ttlMs, tokenHint()) };
   }
 
   /** Asks the instances to admit no new readers, which could otherwise starve the writer. */
@@ -114,7 +114,7 @@ export class ExclusiveKind implements LockKind {
    * Removes the "writer waiting" marker if the writer gives up, so that readers can acquire the lock again. If the
    * writer acquired the lock, acquiring it has already removed the marker.
    */
-  over(isAcquired: boolean): void {
+  onFinished(isAcquired: boolean): void {
     if (this.#hasBlockedReaders && !isAcquired) this.#blockReaders?.(0);
   }
 }
@@ -129,9 +129,9 @@ const READER_BLOCK_MARGIN_MS = 100;
 export class SharedKind extends ExclusiveKind {
   override readonly keepsTurn = false;
 
-  override ask(value: string): RoundRequest {
-    const { keys, ttlMs, hint } = this.terms;
+  override buildRequest(value: string): RoundRequest {
+    const { keys, ttlMs, tokenHint } = this.params;
     const claim: Claim = { resources: keys, value, mode: 'shared' };
-    return { claim, request: shareRequest(claim, ttlMs, hint()) };
+    return { claim, request: readLockRequest(claim, ttlMs, tokenHint()) };
   }
 }

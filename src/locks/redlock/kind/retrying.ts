@@ -5,10 +5,10 @@
  * those that want only some of them.
  */
 import type { Verdict } from '../failure/error.ts';
-import { ExclusiveKind, type LockKindTerms, MAX_POLL_INTERVAL_MS } from './lock-kind.ts';
+import { ExclusiveKind, type LockKindParams, MAX_POLL_INTERVAL_MS } from './lock-kind.ts';
 
 /** How a caller retries. */
-export interface Retrying {
+export interface RetryPolicy {
   /** Returns the time until the next attempt. */
   delayMs(): number;
   /** The mean of `delayMs`. Retrying at this interval during an outage makes as many attempts as the caller asked for. */
@@ -21,31 +21,31 @@ const QUEUED_POLL_MS = 100;
 
 export class RetryingKind extends ExclusiveKind {
   override readonly keepsTurn = false;
-  readonly #retrying: Retrying;
+  readonly #retryPolicy: RetryPolicy;
   #isQueued = false;
 
-  constructor(terms: LockKindTerms, retrying: Retrying, waits: boolean) {
+  constructor(terms: LockKindParams, retrying: RetryPolicy, waits: boolean) {
     const isSingle = terms.keys.length === 1;
     super(terms, undefined, isSingle && waits ? terms.keys[0] : undefined);
-    this.#retrying = retrying;
-    if (!isSingle) this.queues = [JSON.stringify(this.channels)];
+    this.#retryPolicy = retrying;
+    if (!isSingle) this.localQueueNames = [JSON.stringify(this.channels)];
   }
 
-  override get longestWaitMs(): number {
+  override get maxRetryDelayMs(): number {
     return Math.min(
-      Math.max(this.#retrying.delayMs(), this.#isQueued ? QUEUED_POLL_MS : 0),
+      Math.max(this.#retryPolicy.delayMs(), this.#isQueued ? QUEUED_POLL_MS : 0),
       MAX_POLL_INTERVAL_MS,
     );
   }
 
   retryDelayMs(): number {
-    return this.#retrying.meanDelayMs;
+    return this.#retryPolicy.meanDelayMs;
   }
 
   override refused(verdicts: readonly Verdict[]): boolean {
     this.#isQueued =
       this.queued !== undefined && !verdicts.some((one) => one.kind === 'held' && one.ignoresQueue);
-    this.#retrying.onRefusal(verdicts);
+    this.#retryPolicy.onRefusal(verdicts);
     return false;
   }
 }

@@ -9,10 +9,10 @@
 import type { World } from '../../../base/world.ts';
 import { numberOf, textOf } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
-import { acquireRequest, type Claim, lookRequest } from '../core/request.ts';
+import { acquireRequest, type Claim, remainingTtlRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type LockKind, type LockKindTerms, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
+import { type LockKind, type LockKindParams, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
 
 /** How many times the slots are read in one attempt. Other clients may take the free slots after each read. */
 const MAX_PERMIT_SCANS = 3;
@@ -28,50 +28,53 @@ export function permitKeysOf(prefix: string, resource: string, slot: number): Re
 
 export class PermitKind implements LockKind {
   readonly channels: readonly string[];
-  readonly queues: readonly string[];
+  readonly localQueueNames: readonly string[];
   readonly keepsTurn = false;
   readonly #context: QuorumContext;
-  readonly #terms: LockKindTerms;
-  readonly #free: number[] = [];
+  readonly #params: LockKindParams;
+  readonly #freeSlots: number[] = [];
   #slot: number;
-  #scans = 0;
-  #soonestMs = MAX_POLL_INTERVAL_MS;
+  #scanCount = 0;
+  #nextFreeInMs = MAX_POLL_INTERVAL_MS;
 
   /** @param terms the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
-  constructor(context: QuorumContext, terms: LockKindTerms) {
+  constructor(context: QuorumContext, terms: LockKindParams) {
     this.#context = context;
-    this.#terms = terms;
+    this.#params = terms;
     this.#slot = randomIndex(context.settings.world, terms.keys.length);
     this.channels = terms.keys.map(({ lock }) => lock);
-    this.queues = [`permits of ${terms.keys[0]?.resource ?? ''}`];
+    this.localQueueNames = [`permits of ${terms.keys[0]?.resource ?? ''}`];
   }
 
-  get longestWaitMs(): number {
-    return this.#soonestMs;
+  get maxRetryDelayMs(): number {
+    return this.#nextFreeInMs;
   }
 
-  ask(value: string): RoundRequest {
-    const { keys, ttlMs, hint } = this.#terms;
+  buildRequest(value: string): RoundRequest {
+    const { keys, ttlMs, tokenHint } = this.#params;
     const slot = keys[this.#slot];
     const claim: Claim = { resources: slot === undefined ? [] : [slot], value, slot: this.#slot };
-    return { claim, request: acquireRequest(claim, ttlMs, hint()) };
+    return { claim, request: acquireRequest(claim, ttlMs, tokenHint()) };
   }
 
   async refused(): Promise<boolean> {
-    if (this.#free.length === 0 && this.#scans < MAX_PERMIT_SCANS) {
-      this.#scans++;
+    if (this.#freeSlots.length === 0 && this.#scanCount < MAX_PERMIT_SCANS) {
+      this.#scanCount++;
       await this.#findFreePermits();
     }
-    const next = this.#free.splice(randomIndex(this.#context.settings.world, this.#free.length), 1)[0];
+    const next = this.#freeSlots.splice(
+      randomIndex(this.#context.settings.world, this.#freeSlots.length),
+      1,
+    )[0];
     if (next === undefined) {
-      this.#scans = 0;
+      this.#scanCount = 0;
       return false;
     }
     this.#slot = next;
     return true;
   }
 
-  over(): void {}
+  onFinished(): void {}
 
   /**
    * Finds the permits that are free on a majority of instances. For the permits that are taken, it also computes how
@@ -79,20 +82,20 @@ export class PermitKind implements LockKind {
    */
   async #findFreePermits(): Promise<void> {
     const { quorum } = this.#context;
-    const { keys } = this.#terms;
+    const { keys } = this.#params;
     // For each instance, the remaining time of each slot in ms, 0 for a free one.
     const seen = await askAll(this.#context, {
-      request: lookRequest(keys),
-      ttlMs: this.#terms.ttlMs,
-      read: parseRemainingTtls,
+      request: remainingTtlRequest(keys),
+      ttlMs: this.#params.ttlMs,
+      parse: parseRemainingTtls,
       isEnough: (answers) => answers.length >= quorum.votes,
     });
-    this.#soonestMs = MAX_POLL_INTERVAL_MS;
+    this.#nextFreeInMs = MAX_POLL_INTERVAL_MS;
     for (let slot = 0; slot < keys.length; slot++) {
       const left = seen.map((each) => each[slot] ?? -1);
       const free = left.filter((ms) => ms === 0).length;
-      if (free >= quorum.votes) this.#free.push(slot);
-      else this.#soonestMs = Math.min(this.#soonestMs, timeUntilFree(left, quorum.votes));
+      if (free >= quorum.votes) this.#freeSlots.push(slot);
+      else this.#nextFreeInMs = Math.min(this.#nextFreeInMs, timeUntilFree(left, quorum.votes));
     }
   }
 }

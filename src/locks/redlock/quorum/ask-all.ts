@@ -3,20 +3,20 @@
  * is for requests that aren't part of a voting round on a lock.
  */
 import type { Request } from '../core/request.ts';
-import { readVote, type Vote } from '../core/vote.ts';
+import { parseVote, type Vote } from '../core/vote.ts';
 import { LockUnavailable } from '../failure/error.ts';
-import { instanceTimeoutOf, replyWaitOf } from './option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 import { verdictOf } from './round-runner.ts';
 
 /** A request for all instances, with the rule for when to stop waiting. */
-export interface Question<Answer> {
+export interface BroadcastRequest<Answer> {
   /** The request, or a function that returns each instance's own, and undefined for an instance to leave out. */
   readonly request: Request | ((instance: number) => Request | undefined);
   /** The TTL of the lock concerned, from which the timeout is derived. */
   readonly ttlMs: number;
   /** Parses an answer. Returns undefined if it is invalid. */
-  readonly read: (answer: unknown, instance: number) => Answer | undefined;
+  readonly parse: (answer: unknown, instance: number) => Answer | undefined;
   /** Whether these answers suffice, so that the remaining instances needn't be waited for. */
   readonly isEnough: (answers: readonly Answer[]) => boolean;
 }
@@ -27,7 +27,7 @@ export interface Question<Answer> {
  */
 export function askAll<Answer>(
   { batchers, settings, quorum }: QuorumContext,
-  { request, ttlMs, read, isEnough }: Question<Answer>,
+  { request, ttlMs, parse, isEnough }: BroadcastRequest<Answer>,
 ): Promise<readonly Answer[]> {
   const answers: Answer[] = [];
   return new Promise((resolve) => {
@@ -40,7 +40,7 @@ export function askAll<Answer>(
       isLate = true;
       const reachable = batchers.filter(({ instance }) => instance.connectionError?.() === undefined);
       if (answers.length >= quorum.votes || reachable.length < quorum.votes) finish();
-      else timer = settings.world.setTimer(finish, Math.min(replyWaitOf(settings, 0), ttlMs), KEEPS_ALIVE);
+      else timer = settings.world.setTimer(finish, Math.min(replyTimeoutMs(settings, 0), ttlMs), KEEPS_ALIVE);
     };
     let timer = settings.world.setTimer(onTimeout, instanceTimeoutOf(settings, ttlMs), KEEPS_ALIVE);
     const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
@@ -48,7 +48,7 @@ export function askAll<Answer>(
     for (const [index, each] of requests.entries()) {
       if (each === undefined) continue;
       batchers[index]?.send(each, (reply, instance) => {
-        const answer = read(reply, instance);
+        const answer = parse(reply, instance);
         if (answer !== undefined) answers.push(answer);
         const hasQuorum = isLate && answers.length >= quorum.votes;
         if (++heard === asked || hasQuorum || isEnough(answers)) finish();
@@ -58,7 +58,7 @@ export function askAll<Answer>(
 }
 
 /** A request about one resource that a quorum must answer. */
-export interface QuorumQuestion<Answer> extends Pick<Question<Answer>, 'request' | 'read'> {
+export interface QuorumRequest<Answer> extends Pick<BroadcastRequest<Answer>, 'request' | 'parse'> {
   readonly resource: string;
   /** The verb that names the failed action in the error message, if there is no quorum. */
   readonly action: string;
@@ -72,7 +72,7 @@ export interface QuorumQuestion<Answer> extends Pick<Question<Answer>, 'request'
 /** Like `askAll`, but requires a quorum. @throws LockUnavailable if there are too few valid answers */
 export async function askQuorum<Answer>(
   context: QuorumContext,
-  { resource, action, request, read, isEnough }: QuorumQuestion<Answer>,
+  { resource, action, request, parse, isEnough }: QuorumRequest<Answer>,
 ): Promise<readonly Answer[]> {
   const { batchers, quorum, settings } = context;
   const votes: (Vote | undefined)[] = [];
@@ -80,9 +80,9 @@ export async function askQuorum<Answer>(
   const answers = await askAll(context, {
     request,
     ttlMs: settings.maxTtlMs,
-    read: (reply, instance) => {
-      const answer = read(reply, instance);
-      votes[instance] = answer === undefined ? readVote(reply) : ANSWERED;
+    parse: (reply, instance) => {
+      const answer = parse(reply, instance);
+      votes[instance] = answer === undefined ? parseVote(reply) : ANSWERED;
       return answer;
     },
     isEnough: (all) => all.length >= quorum.votes && isEnough?.(all) === true,

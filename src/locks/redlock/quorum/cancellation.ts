@@ -15,7 +15,7 @@ export interface Cancellation {
 export class Cancellations {
   readonly #callbacks = new Set<() => void>();
   readonly #bySignal = new WeakMap<AbortSignal, Set<() => void>>();
-  readonly #withoutSignal: Cancellation = new CancellationOfCall(this, undefined);
+  readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined);
   /** Whether `close` has been called. Don't set it from outside this class. */
   isClosed = false;
 
@@ -29,7 +29,7 @@ export class Cancellations {
   }
 
   of(signal: AbortSignal | undefined): Cancellation {
-    return signal === undefined ? this.#withoutSignal : new CancellationOfCall(this, signal);
+    return signal === undefined ? this.#withoutSignal : new CallCancellation(this, signal);
   }
 
   /** Cancels all calls. */
@@ -64,26 +64,26 @@ export class Cancellations {
 }
 
 /** Implemented as a class, because a getter in an object literal makes V8 access all of its fields slowly. */
-class CancellationOfCall implements Cancellation {
-  readonly #all: Cancellations;
+class CallCancellation implements Cancellation {
+  readonly #cancellations: Cancellations;
   readonly #signal: AbortSignal | undefined;
 
   constructor(all: Cancellations, signal: AbortSignal | undefined) {
-    this.#all = all;
+    this.#cancellations = all;
     this.#signal = signal;
   }
 
   get isCancelled(): boolean {
-    return this.#all.isClosed || this.#signal?.aborted === true;
+    return this.#cancellations.isClosed || this.#signal?.aborted === true;
   }
 
   throwIfCancelled(): void {
     this.#signal?.throwIfAborted();
-    this.#all.throwIfClosed();
+    this.#cancellations.throwIfClosed();
   }
 
   onCancel(callback: () => void): () => void {
-    return this.#all.listen(this.#signal, callback);
+    return this.#cancellations.listen(this.#signal, callback);
   }
 }
 

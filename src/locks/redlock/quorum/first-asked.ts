@@ -11,15 +11,15 @@ import type { RequestBatcher } from '../instance/request-batcher.ts';
 
 const HASH_FACTOR = 31;
 
-export class FirstAsked {
+export class InstanceSelector {
   readonly #batchers: readonly RequestBatcher[];
   readonly #quorum: Quorum;
   readonly #endOfTurn: EndOfTick;
-  readonly #everyone: readonly number[];
+  readonly #allInstances: readonly number[];
   readonly #hasSpares: boolean;
-  #asked: readonly number[] = [];
-  /** The event loop turn for which `#asked` was chosen. */
-  #turn = -1;
+  #selected: readonly number[] = [];
+  /** The event loop turn for which `#selected` was chosen. */
+  #selectedInTurn = -1;
 
   constructor(
     batchers: readonly RequestBatcher[],
@@ -28,17 +28,17 @@ export class FirstAsked {
     this.#batchers = batchers;
     this.#quorum = quorum;
     this.#endOfTurn = endOfTurn;
-    this.#everyone = [...batchers.keys()];
+    this.#allInstances = [...batchers.keys()];
     this.#hasSpares = hasSpares && quorum.votes < batchers.length;
   }
 
   /** Returns the instances to ask first. If fewer than a quorum are expected to reply, it returns all of them. */
   of(resource: string): readonly number[] {
-    if (!this.#hasSpares) return this.#everyone;
-    if (this.#turn !== this.#endOfTurn.count || !this.#endOfTurn.isAwaited)
-      this.#asked = this.#from(hashOf(resource) % this.#batchers.length);
-    this.#turn = this.#endOfTurn.count;
-    return this.#asked;
+    if (!this.#hasSpares) return this.#allInstances;
+    if (this.#selectedInTurn !== this.#endOfTurn.count || !this.#endOfTurn.isAwaited)
+      this.#selected = this.#selectFrom(hashOf(resource) % this.#batchers.length);
+    this.#selectedInTurn = this.#endOfTurn.count;
+    return this.#selected;
   }
 
   /**
@@ -46,10 +46,10 @@ export class FirstAsked {
    * turn. This is needed because all waiters for a lock must queue on the same instances.
    */
   ofQueue(resource: string): readonly number[] {
-    return this.#hasSpares ? this.#from(hashOf(resource) % this.#batchers.length) : this.#everyone;
+    return this.#hasSpares ? this.#selectFrom(hashOf(resource) % this.#batchers.length) : this.#allInstances;
   }
 
-  #from(first: number): readonly number[] {
+  #selectFrom(first: number): readonly number[] {
     const { votes } = this.#quorum;
     const asked: number[] = [];
     let counted = 0;
@@ -64,7 +64,7 @@ export class FirstAsked {
         asked.push(index);
       }
     }
-    return counted < votes ? this.#everyone : asked;
+    return counted < votes ? this.#allInstances : asked;
   }
 }
 

@@ -237,7 +237,7 @@ export interface Settings {
 }
 
 /** The options of one lock, with all defaults filled in. */
-export interface Terms {
+export interface ResolvedLockOptions {
   readonly ttlMs: number;
   readonly minValidityMs: number;
   readonly waitMs: number;
@@ -280,27 +280,27 @@ const MAX_REPLY_WAIT_MS = 10_000;
 /** The upper limit for all durations. More than a year is probably a mix-up of units. */
 export const MAX_DURATION_MS = 366 * 86_400_000;
 const INSTANCE_TIMEOUT_CAP_MS = 200;
-const INSTANCE_SHARE_OF_TTL = 0.1;
+const INSTANCE_TIMEOUT_TTL_FRACTION = 0.1;
 /**
  * The upper limit of the default instance timeout when `waitForDisk` is set. With `appendfsync everysec`, an fsync
  * starts within a second, and a slow disk may need more time to finish it.
  */
 const DISK_TIMEOUT_CAP_MS = 2_000;
-const DISK_SHARE_OF_TTL = 0.25;
-const RESTART_SIGNS: readonly string[] = ['record', 'run-id', 'disk', 'nothing'];
+const DISK_TIMEOUT_TTL_FRACTION = 0.25;
+const RESTART_MODES: readonly string[] = ['record', 'run-id', 'disk', 'nothing'];
 
 /** Validates the Redlock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
-export function settingsOf(options: RedlockOptions): Settings {
+export function resolveSettings(options: RedlockOptions): Settings {
   const maxTtlMs = checkInteger('maxTtlMs', options.maxTtlMs ?? MAX_DURATION_MS, MIN_TTL_MS, MAX_DURATION_MS);
   const restart = options.restart ?? 'record';
-  if (!RESTART_SIGNS.includes(restart))
-    throw new TypeError(`restart must be one of ${RESTART_SIGNS.join(', ')}, got ${String(restart)}`);
+  if (!RESTART_MODES.includes(restart))
+    throw new TypeError(`restart must be one of ${RESTART_MODES.join(', ')}, got ${String(restart)}`);
   const timeoutMs = options.instanceTimeoutMs;
   return {
     ttlMs: checkInteger('ttlMs', options.ttlMs ?? Math.min(DEFAULT_TTL_MS, maxTtlMs), MIN_TTL_MS, maxTtlMs),
     minValidityMs: checkNumber('minValidityMs', options.minValidityMs ?? 0, 0, maxTtlMs),
-    waitMs: waitOf(options.waitMs ?? 10_000),
-    retry: retryOf(options.retry ?? {}),
+    waitMs: checkWait(options.waitMs ?? 10_000),
+    retry: checkRetry(options.retry ?? {}),
     clockRateBound: checkNumber('clockRateBound', options.clockRateBound ?? 0.005, 0, 0.25),
     instanceTimeoutMs:
       timeoutMs === undefined ? undefined : checkNumber('instanceTimeoutMs', timeoutMs, 1, maxTtlMs),
@@ -311,8 +311,8 @@ export function settingsOf(options: RedlockOptions): Settings {
     maxTtlMs,
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
     waitsOutGrace: options.waitMs === undefined,
-    label: labelOf(options.label ?? `${hostname()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
-    maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : maxHoldOf(options.maxHoldMs),
+    label: encodeLabel(options.label ?? `${hostname()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
+    maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
     counterIdleMs: checkInteger('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, MAX_DURATION_MS),
     prefix: checkString('prefix', options.prefix ?? 'lock:'),
@@ -322,38 +322,43 @@ export function settingsOf(options: RedlockOptions): Settings {
 }
 
 /** Validates one lock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
-export function termsOf(settings: Settings, options: LockOptions): Terms {
+export function resolveLockOptions(settings: Settings, options: LockOptions): ResolvedLockOptions {
   const { shared, permits, reentrant, fair } = options;
   const isMutex =
     shared === undefined && permits === undefined && reentrant === undefined && fair === undefined;
-  const kind = isMutex ? MUTEX : kindOf(options);
-  const maxHoldMs = options.maxHoldMs === undefined ? settings.maxHoldMs : maxHoldOf(options.maxHoldMs);
+  const kind = isMutex ? MUTEX : resolveLockKindOptions(options);
+  const maxHoldMs = options.maxHoldMs === undefined ? settings.maxHoldMs : checkMaxHold(options.maxHoldMs);
   const wantedMs = options.ttlMs ?? settings.ttlMs;
   // The default TTL was already validated with the settings.
-  const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : ttlOf(settings, wantedMs), maxHoldMs);
+  const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : checkTtl(settings, wantedMs), maxHoldMs);
   const waitMs = options.waitMs ?? settings.waitMs;
   return {
     ttlMs,
-    minValidityMs: minValidityOf(settings, ttlMs, options.minValidityMs),
-    waitMs: waitMs === settings.waitMs ? waitMs : waitOf(waitMs),
+    minValidityMs: checkMinValidity(settings, ttlMs, options.minValidityMs),
+    waitMs: waitMs === settings.waitMs ? waitMs : checkWait(waitMs),
     isPatient: waitMs === 0,
-    retry: options.retry === undefined ? settings.retry : retryOf(options.retry),
-    signal: options.signal === undefined ? undefined : signalOf(options.signal),
+    retry: options.retry === undefined ? settings.retry : checkRetry(options.retry),
+    signal: options.signal === undefined ? undefined : checkSignal(options.signal),
     isShared: kind.isShared,
     permits: kind.permits,
     reentrant: kind.reentrant,
     isFair: kind.isFair,
     waitsOutGrace: settings.waitsOutGrace && options.waitMs === undefined,
-    label: options.label === undefined ? settings.label : labelOf(options.label),
+    label: options.label === undefined ? settings.label : encodeLabel(options.label),
     maxHoldMs,
   };
 }
 
-type Kind = Pick<Terms, 'isShared' | 'permits' | 'reentrant' | 'isFair'>;
+type LockKindOptions = Pick<ResolvedLockOptions, 'isShared' | 'permits' | 'reentrant' | 'isFair'>;
 
-const MUTEX: Kind = { isShared: false, permits: 0, reentrant: false, isFair: false };
+const MUTEX: LockKindOptions = { isShared: false, permits: 0, reentrant: false, isFair: false };
 
-function kindOf({ shared = false, permits, reentrant = false, fair = false }: LockOptions): Kind {
+function resolveLockKindOptions({
+  shared = false,
+  permits,
+  reentrant = false,
+  fair = false,
+}: LockOptions): LockKindOptions {
   if (fair && (shared || permits !== undefined))
     throw new RangeError('fair cannot be combined with shared or permits');
   if (permits !== undefined && shared) throw new RangeError('permits cannot be combined with shared');
@@ -366,7 +371,7 @@ function kindOf({ shared = false, permits, reentrant = false, fair = false }: Lo
 }
 
 /** Returns the TTL if it is within the limits. @throws RangeError */
-export function ttlOf(settings: Settings, ttlMs: number): number {
+export function checkTtl(settings: Settings, ttlMs: number): number {
   if (Number.isInteger(ttlMs) && ttlMs >= MIN_TTL_MS && ttlMs <= settings.maxTtlMs) return ttlMs;
   if (ttlMs > settings.maxTtlMs && settings.maxTtlMs < MAX_DURATION_MS)
     throw new RangeError(
@@ -379,7 +384,7 @@ export function ttlOf(settings: Settings, ttlMs: number): number {
  * Validates `minValidityMs` against the TTL.
  * @throws RangeError if a lock with this TTL could never be valid for that long
  */
-export function minValidityOf(settings: Settings, ttlMs: number, given = settings.minValidityMs): number {
+export function checkMinValidity(settings: Settings, ttlMs: number, given = settings.minValidityMs): number {
   if (given === 0) return given;
   const minMs = checkNumber('minValidityMs', given, 0, settings.maxTtlMs);
   const longestMs = ttlMs - driftMs(ttlMs, settings.clockRateBound);
@@ -390,14 +395,14 @@ export function minValidityOf(settings: Settings, ttlMs: number, given = setting
 }
 
 /** @throws TypeError if the value isn't an AbortSignal, for example if it is the AbortController */
-export function signalOf(signal: AbortSignal): AbortSignal {
+export function checkSignal(signal: AbortSignal): AbortSignal {
   if (typeof signal?.throwIfAborted === 'function') return signal;
   const isController = typeof (signal as Partial<AbortController> | null)?.abort === 'function';
   throw new TypeError(`signal must be an AbortSignal${isController ? ': pass controller.signal' : ''}`);
 }
 
 /** The names of a lock's resources, sorted and without duplicates. @throws TypeError, RangeError */
-export function resourcesOf(given: string | readonly string[]): readonly string[] {
+export function normalizeResources(given: string | readonly string[]): readonly string[] {
   if (typeof given === 'string' && given !== '' && given.length <= MAX_RESOURCE_LENGTH) return [given];
   const names = typeof given === 'string' ? [given] : given;
   if (!Array.isArray(names)) throw new TypeError('resources must be a string or an array of strings');
@@ -418,7 +423,7 @@ export function resourcesOf(given: string | readonly string[]): readonly string[
  * Returns how long to wait for an answer that is still needed for a quorum.
  * @param leftMs the caller's remaining wait. Omit it if the caller has no time limit
  */
-export function replyWaitOf(settings: Settings, leftMs = MAX_REPLY_WAIT_MS): number {
+export function replyTimeoutMs(settings: Settings, leftMs = MAX_REPLY_WAIT_MS): number {
   const minMs = Math.max(MIN_REPLY_WAIT_MS, instanceTimeoutOf(settings, settings.maxTtlMs));
   return Math.max(minMs, Math.min(leftMs, MAX_REPLY_WAIT_MS));
 }
@@ -426,29 +431,29 @@ export function replyWaitOf(settings: Settings, leftMs = MAX_REPLY_WAIT_MS): num
 /** The time after which an instance is considered slow, which is far below the TTL. */
 export function instanceTimeoutOf(settings: Settings, ttlMs: number): number {
   const usual = settings.waitForDisk
-    ? Math.min(DISK_TIMEOUT_CAP_MS, ttlMs * DISK_SHARE_OF_TTL)
-    : Math.min(INSTANCE_TIMEOUT_CAP_MS, ttlMs * INSTANCE_SHARE_OF_TTL);
+    ? Math.min(DISK_TIMEOUT_CAP_MS, ttlMs * DISK_TIMEOUT_TTL_FRACTION)
+    : Math.min(INSTANCE_TIMEOUT_CAP_MS, ttlMs * INSTANCE_TIMEOUT_TTL_FRACTION);
   return Math.min(settings.instanceTimeoutMs ?? usual, ttlMs);
 }
 
 /** Validates a label, and percent-encodes any characters that the scripts could mistake for a separator. */
-function labelOf(label: string): string {
+function encodeLabel(label: string): string {
   if (typeof label !== 'string') throw new TypeError(`label must be a string, got ${typeof label}`);
   if (label.length > MAX_LABEL_LENGTH)
     throw new RangeError(`label must have at most ${MAX_LABEL_LENGTH} characters, got ${label.length}`);
   return label.replace(/[^\w.:/-]+/g, (text) => Buffer.from(text).toString('hex').replace(/../g, '%$&'));
 }
 
-function maxHoldOf(maxHoldMs: number): number {
+function checkMaxHold(maxHoldMs: number): number {
   if (maxHoldMs === Number.POSITIVE_INFINITY) return maxHoldMs;
   return checkInteger('maxHoldMs', maxHoldMs, MIN_TTL_MS, MAX_DURATION_MS);
 }
 
-function waitOf(waitMs: number): number {
+function checkWait(waitMs: number): number {
   return waitMs === Number.POSITIVE_INFINITY ? waitMs : checkNumber('waitMs', waitMs, 0, MAX_DURATION_MS);
 }
 
-function retryOf(retry: Backoff | RetryDelay): Backoff | RetryDelay {
+function checkRetry(retry: Backoff | RetryDelay): Backoff | RetryDelay {
   if (typeof retry === 'function') return retry;
   for (const name of ['baseMs', 'capMs'] as const)
     if (retry[name] !== undefined) checkNumber(`retry.${name}`, retry[name], 0, MAX_DURATION_MS);

@@ -6,7 +6,7 @@
  */
 import { type Claim, type Request, releaseRequest } from '../core/request.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import type { Timed } from '../instance/shared-timer.ts';
+import type { TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
@@ -24,7 +24,7 @@ export class PendingReleases {
    * A timeout for each instance whose late grant arrived while a release was in flight. If that release fails or times
    * out, another one is sent.
    */
-  readonly #retries: (Timed | undefined)[] = [];
+  readonly #retryTimeouts: (TimedOperation | undefined)[] = [];
   #onAnswered: (() => void) | undefined;
 
   constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
@@ -53,7 +53,7 @@ export class PendingReleases {
     this.#sentAtMs[instance] = this.#context.settings.world.monotonicMs();
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#sentAtMs[instance] = undefined;
-      if (this.#retries[instance] !== undefined) this.#endRetry(instance, answer);
+      if (this.#retryTimeouts[instance] !== undefined) this.#endRetry(instance, answer);
       // The request to acquire the lock was sent twice, and the duplicate may still arrive and take the lock again. To
       // block it, release once more: a release that doesn't find the lock leaves a tombstone, but this one found the
       // lock and left none.
@@ -68,8 +68,8 @@ export class PendingReleases {
    * release failed, sends another one.
    */
   #endRetry(instance: number, answer: unknown): void {
-    this.#context.sharedTimer.delete(this.#retries[instance] as Timed);
-    this.#retries[instance] = undefined;
+    this.#context.sharedTimer.delete(this.#retryTimeouts[instance] as TimedOperation);
+    this.#retryTimeouts[instance] = undefined;
     if (countReleased(answer) === undefined) this.releaseUnused(instance);
   }
 
@@ -83,20 +83,20 @@ export class PendingReleases {
 
   /** Releases a grant that came too late to be used. */
   releaseLate(instance: number): void {
-    if (this.#retries[instance] !== undefined) return;
+    if (this.#retryTimeouts[instance] !== undefined) return;
     const sentAtMs = this.#sentAtMs[instance];
     if (sentAtMs === undefined) {
       this.releaseUnused(instance);
       return;
     }
-    const retry: Timed = {
+    const retry: TimedOperation = {
       dueAtMs: sentAtMs + instanceTimeoutOf(this.#context.settings, this.#ttlMs),
       onDue: () => {
-        this.#retries[instance] = undefined;
+        this.#retryTimeouts[instance] = undefined;
         this.releaseUnused(instance);
       },
     };
-    this.#retries[instance] = retry;
+    this.#retryTimeouts[instance] = retry;
     this.#context.sharedTimer.add(retry);
   }
 }

@@ -2,20 +2,20 @@
 
 import type { Instance } from '../../../client/instance.ts';
 import type { RoundSafeguards } from '../core/ballot.ts';
-import { headsOf } from '../core/call-head.ts';
-import type { Layout } from '../core/key.ts';
+import { createCallPrefixes } from '../core/call-head.ts';
+import type { KeyLayout } from '../core/key.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
-import { OVERLAP_MS, policyOf, type RestartPolicy } from '../core/restart-check.ts';
+import { FAILOVER_OVERLAP_MS, policyOf, type RestartPolicy } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
-import { Hints } from '../fence/token-hint.ts';
+import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTick } from '../instance/end-of-tick.ts';
-import { Joiner } from '../instance/joiner.ts';
+import { RequestMerger } from '../instance/joiner.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
-import { FirstAsked } from './first-asked.ts';
-import { instanceTimeoutOf, type RedlockOptions, type Settings, settingsOf } from './option.ts';
+import { InstanceSelector } from './first-asked.ts';
+import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from './option.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
 export interface Safeguards extends RoundSafeguards {
@@ -43,7 +43,7 @@ export interface QuorumContext {
   readonly hasCluster: boolean;
   /** The indexes of all instances. */
   readonly everyone: readonly number[];
-  readonly firstAsked: FirstAsked;
+  readonly firstAsked: InstanceSelector;
   readonly endOfTick: EndOfTick;
   readonly endOfTurn: EndOfTick;
   /** Cancels acquisitions. */
@@ -51,7 +51,7 @@ export interface QuorumContext {
   /** Cancels extensions. It is separate because extensions continue while `close` waits for callbacks. */
   readonly renewals: Cancellations;
   readonly sharedTimer: SharedTimer;
-  readonly hints: Hints;
+  readonly hints: TokenHints;
   readonly reporter: EventReporter;
   readonly safeguards: Safeguards;
   readonly policy: RestartPolicy;
@@ -62,21 +62,24 @@ export function buildContext(
   instances: readonly Instance[],
   options: RedlockOptions,
   without: Partial<Safeguards>,
-  forBatchers: Required<Pick<BatcherOptions, 'onReconnect' | 'onGrace'>> & { readonly layout: Layout },
+  forBatchers: Required<Pick<BatcherOptions, 'onReconnect' | 'onGrace'>> & { readonly layout: KeyLayout },
 ): QuorumContext {
-  const settings = settingsOf(options);
+  const settings = resolveSettings(options);
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);
   assertDistinct(instances);
-  if (settings.waitForDisk) assertDisks(instances);
+  if (settings.waitForDisk) assertSupportsWaitForDisk(instances);
   const safeguards = safeguardsOf(settings, without);
   const policy = policyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
   const endOfTick = new EndOfTick();
-  const joiner = new Joiner();
+  const joiner = new RequestMerger();
   const endOfTurn = new EndOfTick((callback) => settings.world.defer(callback));
   const onDiskWithinMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;
   const { counterIdleMs, tombstoneMs } = settings;
   const forHeads = { layout: forBatchers.layout, policy, counterIdleMs, tombstoneMs, onDiskWithinMs };
-  const [heads, clusterHeads] = [headsOf(forHeads, 'PUBLISH'), headsOf(forHeads, 'SPUBLISH')];
+  const [heads, clusterHeads] = [
+    createCallPrefixes(forHeads, 'PUBLISH'),
+    createCallPrefixes(forHeads, 'SPUBLISH'),
+  ];
   const batchers = instances.map((instance, index) => {
     const { prefix, world } = settings;
     return new RequestBatcher(instance, {
@@ -100,13 +103,13 @@ export function buildContext(
     batchers,
     hasCluster: instances.some(({ isCluster }) => isCluster === true),
     everyone: [...batchers.keys()],
-    firstAsked: new FirstAsked(batchers, { quorum, endOfTurn, hasSpares: settings.spareAfterMs > 0 }),
+    firstAsked: new InstanceSelector(batchers, { quorum, endOfTurn, hasSpares: settings.spareAfterMs > 0 }),
     endOfTick,
     endOfTurn,
     cancellations: new Cancellations(),
     renewals: new Cancellations(),
     sharedTimer: new SharedTimer(settings.world),
-    hints: new Hints(settings.world),
+    hints: new TokenHints(settings.world),
     reporter: new EventReporter(settings.telemetry),
     safeguards,
     policy,
@@ -115,7 +118,7 @@ export function buildContext(
 
 function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {
   const switches = { validity: true, drift: true, releaseOnAll: true, reasserts: true, failsFast: true };
-  return { ...switches, overlapMs: OVERLAP_MS, protectedTtlMs, scripts: loadScripts(), ...without };
+  return { ...switches, overlapMs: FAILOVER_OVERLAP_MS, protectedTtlMs, scripts: loadScripts(), ...without };
 }
 
 /** Whether an instance's outstanding reply is worth waiting for. */
@@ -124,7 +127,7 @@ export function mayReply({ batchers, safeguards }: QuorumContext, instance: numb
 }
 
 /** @throws TypeError for an instance that cannot wait for its disk */
-function assertDisks(instances: readonly Instance[]): void {
+function assertSupportsWaitForDisk(instances: readonly Instance[]): void {
   for (const { name, evaluateOnDisk } of instances)
     if (evaluateOnDisk === undefined)
       throw new TypeError(

@@ -4,14 +4,14 @@ import {
   argsOf,
   hasNoRecord,
   hasUnchangedMarkers,
+  parseRecordState,
   planRecovery,
   type RecordState,
-  readState,
 } from '../core/recovery-plan.ts';
 import type { Request } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
-import { instanceTimeoutOf, replyWaitOf } from './option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 /** The average pause before the records are read again, if the last read changed nothing. */
@@ -25,7 +25,7 @@ const NONCE_BYTES = 9;
  */
 interface KnownRecord {
   /** The last answer of each instance. */
-  seen: readonly RecordState[];
+  lastStates: readonly RecordState[];
   running: Promise<boolean> | undefined;
   /** The instances are not read again before this time. */
   notBeforeMs: number;
@@ -66,13 +66,14 @@ export class Recovery {
    * started.
    * @param key the key of a lock, which on a cluster selects the record of its slot
    */
-  missing(key: string): readonly string[] {
+  listMissingInstances(key: string): readonly string[] {
     const { batchers, settings } = this.#context;
-    const { seen } = this.#knownRecordOf(key);
-    const silence = `no answer within ${replyWaitOf(settings, 0)} ms`;
+    const { lastStates } = this.#knownRecordOf(key);
+    const silence = `no answer within ${replyTimeoutMs(settings, 0)} ms`;
     const isNew =
-      seen.some(hasNoRecord) && seen.every((state) => hasNoRecord(state) || state.kind === 'silent');
-    const silent = seen.flatMap((state, index) => {
+      lastStates.some(hasNoRecord) &&
+      lastStates.every((state) => hasNoRecord(state) || state.kind === 'silent');
+    const silent = lastStates.flatMap((state, index) => {
       if (state.kind !== 'silent') return [];
       const { instance } = batchers[index] as RequestBatcher;
       return [`${instance.name}: ${instance.connectionError?.()?.message ?? state.error ?? silence}`];
@@ -91,7 +92,7 @@ export class Recovery {
     const rejoin = async () => {
       known.timer = undefined;
       const states = await this.#inspect(known, key);
-      this.#awaitGrace(key, states);
+      this.#scheduleRejoin(key, states);
       await this.recover(states, key);
     };
     known.timer ??= settings.world.setTimer(
@@ -104,9 +105,9 @@ export class Recovery {
     for (const { timer } of this.#records.values()) timer?.cancel();
   }
 
-  #awaitGrace(key: string, states: readonly RecordState[]): void {
+  #scheduleRejoin(key: string, states: readonly RecordState[]): void {
     const leftMs = states.flatMap((state) =>
-      state.kind === 'quarantined' && state.leftMs > 0 ? [state.leftMs] : [],
+      state.kind === 'quarantined' && state.remainingMs > 0 ? [state.remainingMs] : [],
     );
     if (leftMs.length > 0) this.rejoinAfter(key, Math.min(...leftMs));
   }
@@ -115,7 +116,7 @@ export class Recovery {
     const record = this.#context.batchers.map((batcher) => batcher.recordBeside(key)).join(' ');
     let known = this.#records.get(record);
     if (known === undefined) {
-      known = { seen: [], running: undefined, notBeforeMs: 0, timer: undefined };
+      known = { lastStates: [], running: undefined, notBeforeMs: 0, timer: undefined };
       this.#records.set(record, known);
     }
     return known;
@@ -123,7 +124,7 @@ export class Recovery {
 
   async #recoverNow(known: KnownRecord, votes: readonly RecoveryVote[], key: string): Promise<boolean> {
     const { quorum, policy, settings } = this.#context;
-    let earlier = known.seen;
+    let earlier = known.lastStates;
     let states = await this.#inspect(known, key);
     if (states.every(hasNoRecord) && !hasUnchangedMarkers(states, earlier)) {
       earlier = states;
@@ -133,12 +134,12 @@ export class Recovery {
       quorum,
       earlier,
       quarantineMs: policy.graceMs,
-      endedMs: (instance) => {
+      graceEndedAtMs: (instance) => {
         const vote = votes[instance];
         return vote?.kind === 'unrecovered' ? vote.untilMs : undefined;
       },
     });
-    await Promise.all(steps.map((step) => this.#ask(step.instance, key, 'admit', argsOf(step))));
+    await Promise.all(steps.map((step) => this.#sendRequest(step.instance, key, 'admit', argsOf(step))));
     if (steps.some(({ step }) => step === 'quarantine')) this.rejoinAfter(key, policy.graceMs);
     // Another client may have initialised the instance meanwhile, in which case a retry is worthwhile too.
     const hasBegun = states.some(
@@ -158,7 +159,7 @@ export class Recovery {
     const states = new Array<RecordState>(batchers.length).fill({ kind: 'silent' });
     let onRecord = () => {};
     const readings = batchers.map(async (_, i) => {
-      const state = readState(await this.#ask(i, key, 'inspect', [`${nonce}.${i}`]));
+      const state = parseRecordState(await this.#sendRequest(i, key, 'inspect', [`${nonce}.${i}`]));
       states[i] = state;
       if (state.kind === 'voting') onRecord();
     });
@@ -174,15 +175,15 @@ export class Recovery {
     });
     onRecord = () => {};
     timer?.cancel();
-    known.seen = states.map((one, i) => {
-      const before = known.seen[i];
+    known.lastStates = states.map((one, i) => {
+      const before = known.lastStates[i];
       return one.kind === 'silent' && before !== undefined && before.kind !== 'silent' ? before : one;
     });
     return [...states];
   }
 
   /** Sends one request; resolves to undefined if there is no answer in time. */
-  #ask(
+  #sendRequest(
     instance: number,
     key: string,
     script: 'inspect' | 'admit',
@@ -194,7 +195,7 @@ export class Recovery {
     const request: Request = { script, keys: [], args, firstKey: batcher.recordBeside(key) };
     return new Promise((resolve) => {
       const isDown = batcher.instance.connectionError?.() !== undefined;
-      const afterMs = isDown ? instanceTimeoutOf(settings, settings.maxTtlMs) : replyWaitOf(settings, 0);
+      const afterMs = isDown ? instanceTimeoutOf(settings, settings.maxTtlMs) : replyTimeoutMs(settings, 0);
       const timer = settings.world.setTimer(() => resolve(undefined), afterMs, { keepsAlive: true });
       batcher.send(request, (answer) => {
         timer.cancel();

@@ -8,9 +8,9 @@
  * `patienceMs` has passed or the lease expires.
  */
 import type { Instance } from '../../../client/instance.ts';
-import { Ballot, type BallotTerms, type HandOver } from '../core/ballot.ts';
+import { Ballot, type BallotParams, type HandOver } from '../core/ballot.ts';
 import type { ResourceKeys } from '../core/key.ts';
-import { type Claim, type Request, raiseRequest } from '../core/request.ts';
+import { type Claim, type Request, raiseTokenRequest } from '../core/request.ts';
 import {
   askedInstances,
   type InstanceState,
@@ -19,16 +19,16 @@ import {
   type RoundEffect,
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
-import { cannotVote, readExtension, readVote, type Vote } from '../core/vote.ts';
+import { cannotVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
-import { TIMER_RESOLUTION_MS, type Timed } from '../instance/shared-timer.ts';
+import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import type { Cancellation } from './cancellation.ts';
-import { instanceTimeoutOf, replyWaitOf } from './option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { mayReply, type QuorumContext } from './quorum-context.ts';
 
 /** The parameters of one round. */
-export interface RoundTerms extends BallotTerms {
+export interface RoundParams extends BallotParams {
   readonly claim: Claim;
   readonly request: Request;
   /** Cancels the round when the caller's signal aborts. Without it, only `close` cancels the round. */
@@ -42,37 +42,37 @@ export interface RoundTerms extends BallotTerms {
 }
 
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
-const FIRST_REPEAT_AFTER_TIMEOUTS = 3;
+const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
 
-export class RoundRunner implements Timed {
+export class RoundRunner implements TimedOperation {
   readonly claim: Claim;
   readonly ballot: Ballot;
   readonly #context: QuorumContext;
-  readonly #terms: RoundTerms;
+  readonly #params: RoundParams;
   /**
    * The time of the round's next timeout. At that time, the spare instances are asked, or the instances that were
    * already asked are considered overdue.
    */
   dueAtMs = 0;
-  timerLink: Timed['timerLink'];
-  #timeouts = 0;
-  #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
+  timerLink: TimedOperation['timerLink'];
+  #timeoutCount = 0;
+  #resendAtTimeoutCount = TIMEOUTS_BEFORE_FIRST_RESEND;
   /**
    * The instances that hadn't replied yet when the round failed because someone else holds the lock. Sending them a
    * release request is postponed, because none is needed if they also refuse.
    */
-  #undecided: Set<number> | undefined;
+  #unansweredInstances: Set<number> | undefined;
   /** The last token that was passed on as a hint for later rounds. */
   #lastHint = 0;
   #pendingReleases: PendingReleases | undefined;
   #onDecided: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
   readonly #onAnswer = (answer: unknown, instance: number) =>
-    this.#countVote(instance, this.#terms.givesBack ? readVote(answer) : readExtension(answer), false);
+    this.#countVote(instance, this.#params.givesBack ? parseVote(answer) : parseExtensionVote(answer), false);
 
-  constructor(context: QuorumContext, terms: RoundTerms, ballot = new Ballot(context, terms)) {
+  constructor(context: QuorumContext, terms: RoundParams, ballot = new Ballot(context, terms)) {
     this.#context = context;
-    this.#terms = terms;
+    this.#params = terms;
     this.claim = terms.claim;
     this.ballot = ballot;
   }
@@ -84,7 +84,7 @@ export class RoundRunner implements Timed {
     request: Request,
     ttlMs: number,
   ): Promise<RoundRunner> {
-    const patienceMs = replyWaitOf(context.settings);
+    const patienceMs = replyTimeoutMs(context.settings);
     const terms = {
       ttlMs,
       minValidityMs: 0,
@@ -121,7 +121,7 @@ export class RoundRunner implements Timed {
   /** The instances that were asked: only these can hold the lock. */
   get asked(): readonly number[] {
     const { details } = this.ballot;
-    return details === undefined ? this.#terms.asked : askedInstances(details);
+    return details === undefined ? this.#params.asked : askedInstances(details);
   }
 
   /** Whether an instance that was asked in this round may still grant the claim. */
@@ -134,8 +134,8 @@ export class RoundRunner implements Timed {
     this.#pendingReleases ??= new PendingReleases(
       this.#context,
       this.claim,
-      this.#terms.ttlMs,
-      this.#terms.undo,
+      this.#params.ttlMs,
+      this.#params.undo,
     );
     return this.#pendingReleases;
   }
@@ -148,7 +148,7 @@ export class RoundRunner implements Timed {
   /** The answer of each instance so far. */
   get verdicts(): readonly Verdict[] {
     return this.#context.batchers.map(({ instance }, index) =>
-      verdictOf(instance, verdictIn(this.round, index)),
+      verdictOf(instance, voteInRound(this.round, index)),
     );
   }
 
@@ -162,12 +162,12 @@ export class RoundRunner implements Timed {
 
   /** Like `run`, but with a callback. If the round is lost, the callback runs before the releases are sent. */
   start(onDecided: () => void): void {
-    const { cancellation, asked, request } = this.#terms;
+    const { cancellation, asked, request } = this.#params;
     const { batchers, quorum } = this.#context;
     this.#onDecided = onDecided;
     for (let i = 0; i < asked.length; i++) batchers[asked[i] as number]?.send(request, this.#onAnswer);
     this.#removeCancelListener = cancellation?.onCancel(() => this.#cancel());
-    this.#awaitAnswers(this.lease.since.monotonicMs, asked.length < quorum.instances);
+    this.#scheduleReplyTimeout(this.lease.since.monotonicMs, asked.length < quorum.instances);
   }
 
   /**
@@ -176,7 +176,7 @@ export class RoundRunner implements Timed {
    */
   handOver(grants: ReadonlyMap<number, HandOver>): RoundRunner | undefined {
     const ballot = this.#pendingReleases === undefined ? this.ballot.handOver(grants) : undefined;
-    return ballot && new RoundRunner(this.#context, { ...this.#terms, asked: this.asked }, ballot);
+    return ballot && new RoundRunner(this.#context, { ...this.#params, asked: this.asked }, ballot);
   }
 
   /**
@@ -184,12 +184,12 @@ export class RoundRunner implements Timed {
    * callbacks that are still running must keep their locks.
    */
   cancel(): void {
-    if (this.#terms.givesBack) this.#cancel();
+    if (this.#params.givesBack) this.#cancel();
   }
 
   #cancel(): void {
-    this.#perform(this.ballot.phase, this.ballot.step({ kind: 'cancel' }));
-    this.#releaseUndecided();
+    this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'cancel' }));
+    this.#releaseUnanswered();
   }
 
   /**
@@ -201,13 +201,13 @@ export class RoundRunner implements Timed {
     states.forEach(({ kind }, index) => {
       if (kind === 'asked') this.#context.batchers[index]?.suspect();
     });
-    if (phase === 'lost') this.#releaseUndecided();
+    if (phase === 'lost') this.#releaseUnanswered();
     else if (states.some(({ kind }) => kind === 'spare'))
-      this.#perform(phase, this.ballot.step({ kind: 'ask-spares' }));
+      this.#runEffects(phase, this.ballot.step({ kind: 'ask-spares' }));
     else if (this.#isWorthWaiting()) this.#keepWaiting();
     else {
       const afterMs = Math.round(this.ballot.elapsedMs);
-      this.#perform(phase, this.ballot.step({ kind: 'time-out', afterMs, elapsedMs: 0 }));
+      this.#runEffects(phase, this.ballot.step({ kind: 'time-out', afterMs, elapsedMs: 0 }));
     }
   }
 
@@ -218,7 +218,7 @@ export class RoundRunner implements Timed {
   #isWorthWaiting(): boolean {
     const { quorum, sharedTimer } = this.#context;
     const { states } = this.round;
-    if (this.#leftMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
+    if (this.#remainingMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
     if (states.some(isHeldByOther) && states.some(({ kind }) => kind === 'granted')) return false;
     const mayCount = states.filter(({ kind }, index) =>
       isUnanswered(kind) ? mayReply(this.#context, index) : kind !== 'against',
@@ -228,20 +228,20 @@ export class RoundRunner implements Timed {
 
   #keepWaiting(): void {
     const { settings, sharedTimer } = this.#context;
-    this.dueAtMs = settings.world.monotonicMs() + Math.min(this.#timeoutMs(), this.#leftMs());
+    this.dueAtMs = settings.world.monotonicMs() + Math.min(this.#timeoutMs(), this.#remainingMs());
     sharedTimer.add(this);
-    if (++this.#timeouts < this.#repeatAtTimeout) return;
-    this.#repeatAtTimeout *= 2;
+    if (++this.#timeoutCount < this.#resendAtTimeoutCount) return;
+    this.#resendAtTimeoutCount *= 2;
     this.pendingReleases.expectsCopies = true;
     // The request or its reply may have been lost. Resending is safe, because the scripts are idempotent.
     this.round.states.forEach(({ kind }, instance) => {
-      if (kind === 'raising') this.#raise(instance, this.round.token);
-      else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#terms.request, this.#onAnswer);
+      if (kind === 'raising') this.#raiseToken(instance, this.round.token);
+      else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer);
     });
   }
 
-  #leftMs(): number {
-    return Math.min(this.#terms.patienceMs, this.ballot.budgetMs) - this.ballot.elapsedMs;
+  #remainingMs(): number {
+    return Math.min(this.#params.patienceMs, this.ballot.budgetMs) - this.ballot.elapsedMs;
   }
 
   /** Reports the decided round of an acquisition. @param attempt counts from 1 */
@@ -264,7 +264,7 @@ export class RoundRunner implements Timed {
    */
   over(): void {
     // The lock has been used, so undoing its adoption would make the ticket valid again.
-    if (this.#terms.undo !== undefined) this.pendingReleases.undo = undefined;
+    if (this.#params.undo !== undefined) this.pendingReleases.undo = undefined;
     this.ballot.end();
   }
 
@@ -272,10 +272,13 @@ export class RoundRunner implements Timed {
     const { ballot } = this;
     if (vote.kind === 'granted' || vote.kind === 'held') this.#updateHints(vote.token);
     else if (cannotVote(vote)) this.#context.batchers[instance]?.suspect();
-    this.#perform(ballot.phase, isRaise ? ballot.countRaise(instance, vote) : ballot.count(instance, vote));
-    if (vote.kind === 'granted') this.#terms.onGrant?.(instance);
-    if (this.#undecided?.delete(instance) !== true) return;
-    if (this.#undecided.size === 0) this.#context.sharedTimer.delete(this);
+    this.#runEffects(
+      ballot.phase,
+      isRaise ? ballot.countRaise(instance, vote) : ballot.count(instance, vote),
+    );
+    if (vote.kind === 'granted') this.#params.onGrant?.(instance);
+    if (this.#unansweredInstances?.delete(instance) !== true) return;
+    if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnused(instance);
   }
 
@@ -288,7 +291,7 @@ export class RoundRunner implements Timed {
   }
 
   /** @param before the round's phase before the event that had these effects */
-  #perform(before: Round['phase'], effects: readonly RoundEffect[]): void {
+  #runEffects(before: Round['phase'], effects: readonly RoundEffect[]): void {
     const { batchers, sharedTimer, settings } = this.#context;
     for (let i = 0; i < effects.length; i++) {
       const effect = effects[i] as RoundEffect;
@@ -297,20 +300,20 @@ export class RoundRunner implements Timed {
         this.#removeCancelListener?.();
         this.#onDecided?.();
       } else if (effect.kind === 'ask') {
-        batchers[effect.instance]?.send(this.#terms.request, this.#onAnswer);
-        this.#awaitAnswers(settings.world.monotonicMs(), false);
-      } else if (effect.kind === 'raise') this.#raise(effect.instance, effect.token);
+        batchers[effect.instance]?.send(this.#params.request, this.#onAnswer);
+        this.#scheduleReplyTimeout(settings.world.monotonicMs(), false);
+      } else if (effect.kind === 'raise') this.#raiseToken(effect.instance, effect.token);
       else if (before !== 'lost') this.#undoGrant(effect.instance);
       else this.pendingReleases.releaseLate(effect.instance);
     }
     if (before !== 'voting' || this.ballot.phase !== 'raising') return;
     const hasSpares = this.round.states.some(({ kind }) => kind === 'spare');
-    this.#awaitAnswers(settings.world.monotonicMs(), hasSpares);
+    this.#scheduleReplyTimeout(settings.world.monotonicMs(), hasSpares);
   }
 
-  #raise(instance: number, token: number): void {
-    this.#context.batchers[instance]?.send(raiseRequest(this.claim, token), (answer) =>
-      this.#countVote(instance, readVote(answer), true),
+  #raiseToken(instance: number, token: number): void {
+    this.#context.batchers[instance]?.send(raiseTokenRequest(this.claim, token), (answer) =>
+      this.#countVote(instance, parseVote(answer), true),
     );
   }
 
@@ -321,22 +324,22 @@ export class RoundRunner implements Timed {
   #undoGrant(instance: number): void {
     const { states } = this.round;
     const state = states[instance];
-    const wasSentOnce = this.#timeouts < FIRST_REPEAT_AFTER_TIMEOUTS;
+    const wasSentOnce = this.#timeoutCount < TIMEOUTS_BEFORE_FIRST_RESEND;
     if (wasSentOnce && state !== undefined && isHeldByOther(state)) return;
     if (!wasSentOnce || state?.kind !== 'asked' || !states.some(isHeldByOther)) {
       this.pendingReleases.releaseUnused(instance);
       return;
     }
-    this.#undecided ??= new Set();
-    this.#undecided.add(instance);
+    this.#unansweredInstances ??= new Set();
+    this.#unansweredInstances.add(instance);
     this.#context.sharedTimer.add(this);
   }
 
-  #releaseUndecided(): void {
-    if (this.#undecided === undefined) return;
+  #releaseUnanswered(): void {
+    if (this.#unansweredInstances === undefined) return;
     this.#context.sharedTimer.delete(this);
-    for (const instance of this.#undecided) this.pendingReleases.releaseUnused(instance);
-    this.#undecided = undefined;
+    for (const instance of this.#unansweredInstances) this.pendingReleases.releaseUnused(instance);
+    this.#unansweredInstances = undefined;
   }
 
   /**
@@ -344,7 +347,7 @@ export class RoundRunner implements Timed {
    * spares, the timeout fires as soon as it is time to ask them. If the round needs a second round trip, that gets a
    * full timeout of its own.
    */
-  #awaitAnswers(sinceMs: number, hasSpares: boolean): void {
+  #scheduleReplyTimeout(sinceMs: number, hasSpares: boolean): void {
     const { settings, sharedTimer } = this.#context;
     const timeoutMs = this.#timeoutMs();
     this.dueAtMs = sinceMs + (hasSpares ? Math.min(settings.spareAfterMs, timeoutMs) : timeoutMs);
@@ -352,7 +355,7 @@ export class RoundRunner implements Timed {
   }
 
   #timeoutMs(): number {
-    return instanceTimeoutOf(this.#context.settings, this.#terms.ttlMs);
+    return instanceTimeoutOf(this.#context.settings, this.#params.ttlMs);
   }
 }
 
@@ -370,7 +373,7 @@ export function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'una
   return connectionError === undefined ? verdict : { ...verdict, connectionError };
 }
 
-function verdictIn(round: Round, index: number): Vote | { readonly kind: 'unanswered' } {
+function voteInRound(round: Round, index: number): Vote | { readonly kind: 'unanswered' } {
   const state = round.states[index];
   if (state === undefined || state.kind === 'asked' || state.kind === 'spare') return { kind: 'unanswered' };
   if (state.kind === 'against') return state.vote;

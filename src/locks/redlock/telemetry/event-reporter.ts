@@ -45,7 +45,7 @@ export interface LockTelemetry {
 }
 
 /** Counts and reports the events of one kind. */
-class Events<Event extends LockEvent> {
+class EventChannel<Event extends LockEvent> {
   count = 0;
   readonly #channel: Channel;
   readonly #telemetry: LockTelemetry | undefined;
@@ -75,23 +75,23 @@ class Events<Event extends LockEvent> {
 
 export class EventReporter {
   readonly hasSpans: boolean;
-  readonly rounds: Events<LockEvents['round']>;
-  readonly grants: Events<LockEvents['grant']>;
-  readonly refusals: Events<LockEvents['refusal']>;
-  readonly extensions: Events<LockEvents['extension']>;
-  readonly losses: Events<LockEvents['loss']>;
-  readonly releases: Events<LockEvents['release']>;
+  readonly rounds: EventChannel<LockEvents['round']>;
+  readonly grants: EventChannel<LockEvents['grant']>;
+  readonly refusals: EventChannel<LockEvents['refusal']>;
+  readonly extensions: EventChannel<LockEvents['extension']>;
+  readonly losses: EventChannel<LockEvents['loss']>;
+  readonly releases: EventChannel<LockEvents['release']>;
   readonly #telemetry: LockTelemetry | undefined;
 
   constructor(telemetry: LockTelemetry | undefined) {
     this.hasSpans = telemetry !== undefined;
     this.#telemetry = telemetry;
-    this.rounds = new Events('round', telemetry);
-    this.grants = new Events('grant', telemetry);
-    this.refusals = new Events('refusal', telemetry);
-    this.extensions = new Events('extension', telemetry);
-    this.losses = new Events('loss', telemetry);
-    this.releases = new Events('release', telemetry);
+    this.rounds = new EventChannel('round', telemetry);
+    this.grants = new EventChannel('grant', telemetry);
+    this.refusals = new EventChannel('refusal', telemetry);
+    this.extensions = new EventChannel('extension', telemetry);
+    this.losses = new EventChannel('loss', telemetry);
+    this.releases = new EventChannel('release', telemetry);
   }
 
   counters(held: number): LockCounters {

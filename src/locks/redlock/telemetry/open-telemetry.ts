@@ -51,7 +51,9 @@ const SCOPE = 'tidelock';
 const STATUS_ERROR = 2;
 const MS_IN_SECOND = 1_000;
 /** OpenTelemetry's default buckets start at 5, and would put nearly every duration in seconds into the first. */
-const BUCKETS_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
+const HISTOGRAM_BUCKETS_SECONDS = [
+  0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300,
+];
 
 /**
  * Reports locks to OpenTelemetry. Pass the result as the option `telemetry`.
@@ -112,7 +114,7 @@ function createMetricsRecorder(meter: TelemetryMeter): (event: LockEvent) => voi
     meter.createHistogram(`redlock.${name}.duration`, {
       description,
       unit: 's',
-      advice: { explicitBucketBoundaries: [...BUCKETS_S] },
+      advice: { explicitBucketBoundaries: [...HISTOGRAM_BUCKETS_SECONDS] },
     });
   const rounds = count('rounds', 'Attempts to acquire a lock');
   const grants = count('grants', 'Locks acquired');

@@ -24,8 +24,8 @@ export interface Turn {
 
 interface QueuedCaller {
   readonly resources: readonly string[];
-  readonly call: (turn: Turn) => void;
-  overtaken: number;
+  readonly grantTurn: (turn: Turn) => void;
+  overtakenCount: number;
 }
 
 const MAX_OVERTAKEN = 3;
@@ -34,28 +34,28 @@ const MAX_OVERTAKEN = 3;
 export const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
 
 export class LocalQueue {
-  readonly #taken = new Set<string>();
+  readonly #takenResources = new Set<string>();
   /** The waiting callers of each resource, in the order in which they came. */
   readonly #waiting = new Map<string, Set<QueuedCaller>>();
 
   /** How many resources are taken or waited for. */
   get size(): number {
-    return new Set([...this.#taken, ...this.#waiting.keys()]).size;
+    return new Set([...this.#takenResources, ...this.#waiting.keys()]).size;
   }
 
   /** Takes a turn immediately if all resources are free. Otherwise returns undefined. */
-  enterNow(resources: readonly string[]): Turn | undefined {
-    if (this.#taken.size > 0 && !this.#isFree(resources)) return undefined;
-    if (this.#waiting.size > 0) for (const resource of resources) this.#overtakeFirst(resource);
+  tryTakeTurn(resources: readonly string[]): Turn | undefined {
+    if (this.#takenResources.size > 0 && !this.#isFree(resources)) return undefined;
+    if (this.#waiting.size > 0) for (const resource of resources) this.#recordOvertake(resource);
     return this.#take(resources, undefined);
   }
 
   /** Waits for a turn at all resources. Resolves to undefined if `stop` resolves first. */
-  enter(resources: readonly string[], stop: Promise<void>): Promise<Turn | undefined> {
-    const now = this.enterNow(resources);
+  waitForTurn(resources: readonly string[], stop: Promise<void>): Promise<Turn | undefined> {
+    const now = this.tryTakeTurn(resources);
     if (now !== undefined) return Promise.resolve(now);
     return new Promise((resolve) => {
-      const place: QueuedCaller = { resources, call: resolve, overtaken: 0 };
+      const place: QueuedCaller = { resources, grantTurn: resolve, overtakenCount: 0 };
       for (const resource of resources) {
         const places = this.#waiting.get(resource);
         if (places === undefined) this.#waiting.set(resource, new Set([place]));
@@ -74,7 +74,7 @@ export class LocalQueue {
    * undefined if that isn't decided yet
    */
   #take(resources: readonly string[], handovers: number | undefined): Turn {
-    for (let i = 0; i < resources.length; i++) this.#taken.add(resources[i] as string);
+    for (let i = 0; i < resources.length; i++) this.#takenResources.add(resources[i] as string);
     return new TakenTurn(this, resources, handovers);
   }
 
@@ -82,34 +82,36 @@ export class LocalQueue {
    * Ends a turn and passes its resources to the next callers.
    * @param handovers how many more local callers may get a turn before this process lets other processes go first
    */
-  giveBack(resources: readonly string[], handovers: number): void {
-    for (let i = 0; i < resources.length; i++) this.#taken.delete(resources[i] as string);
+  endTurn(resources: readonly string[], handovers: number): void {
+    for (let i = 0; i < resources.length; i++) this.#takenResources.delete(resources[i] as string);
     if (this.#waiting.size === 0) return;
-    for (const resource of resources) this.#callNext(resource, handovers < 1 ? undefined : handovers - 1);
+    for (const resource of resources)
+      this.#grantNextTurn(resource, handovers < 1 ? undefined : handovers - 1);
   }
 
   /** Gives the turn to the first caller that can have all its resources. */
-  #callNext(resource: string, handovers: number | undefined): void {
-    if (this.#taken.has(resource)) return;
+  #grantNextTurn(resource: string, handovers: number | undefined): void {
+    if (this.#takenResources.has(resource)) return;
     for (const place of this.#waiting.get(resource) ?? []) {
       if (!this.#isFree(place.resources)) continue;
-      this.#overtakeFirst(resource, place);
+      this.#recordOvertake(resource, place);
       this.#remove(place);
-      place.call(this.#take(place.resources, handovers));
+      place.grantTurn(this.#take(place.resources, handovers));
       return;
     }
   }
 
   /** Counts a turn that goes to someone other than the first caller that waits for a resource. */
-  #overtakeFirst(resource: string, taker?: QueuedCaller): void {
+  #recordOvertake(resource: string, taker?: QueuedCaller): void {
     const [first] = this.#waiting.get(resource) ?? [];
-    if (first === undefined || first === taker || ++first.overtaken < MAX_OVERTAKEN) return;
+    if (first === undefined || first === taker || ++first.overtakenCount < MAX_OVERTAKEN) return;
     this.#remove(first);
-    first.call(NO_TURN);
+    first.grantTurn(NO_TURN);
   }
 
   #isFree(resources: readonly string[]): boolean {
-    for (let i = 0; i < resources.length; i++) if (this.#taken.has(resources[i] as string)) return false;
+    for (let i = 0; i < resources.length; i++)
+      if (this.#takenResources.has(resources[i] as string)) return false;
     return true;
   }
 
@@ -134,7 +136,7 @@ class TakenTurn implements Turn {
   readonly #queue: LocalQueue;
   readonly #resources: readonly string[];
   readonly #handovers: number | undefined;
-  #isLeft = false;
+  #hasLeft = false;
 
   constructor(queue: LocalQueue, resources: readonly string[], handovers: number | undefined) {
     this.#queue = queue;
@@ -143,13 +145,13 @@ class TakenTurn implements Turn {
   }
 
   yieldsToOthers(): boolean {
-    return !this.#isLeft && this.#handoversLeft() <= 0;
+    return !this.#hasLeft && this.#handoversLeft() <= 0;
   }
 
   leave(): void {
-    if (this.#isLeft) return;
-    this.#isLeft = true;
-    this.#queue.giveBack(this.#resources, this.#handoversLeft());
+    if (this.#hasLeft) return;
+    this.#hasLeft = true;
+    this.#queue.endTurn(this.#resources, this.#handoversLeft());
   }
 
   /** Returns how many more local callers may get a turn before this process lets other processes go first. */

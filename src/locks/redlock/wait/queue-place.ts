@@ -12,19 +12,19 @@ import type { HandOver } from '../core/ballot.ts';
 import type { ResourceKeys } from '../core/key.ts';
 import { type Claim, type Request, releaseRequest, waitRequest } from '../core/request.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
 
 /**
  * How long the caller waits, after the first instance has handed the lock over to it, for the same message from the
  * other instances. After that, it sends a new request.
  */
-const GRANTS_WITHIN_MS = 20;
+const HAND_OVER_QUORUM_TIMEOUT_MS = 20;
 
 /**
  * How long a queued caller waits when an instance tells it to retry later. The delay lets waiters that can't join the
  * queue, such as readers, go first.
  */
-const OTHERS_FIRST_MS = 5;
+const YIELD_DELAY_MS = 5;
 
 /** Parses a hand-over message. Returns undefined for a message that only invites the caller to retry. */
 export function parseHandOver(message: string): (HandOver & { readonly value: string }) | undefined {
@@ -38,31 +38,31 @@ export function inboxOf({ channel }: ResourceKeys, client: string): string {
   return `${channel}:to:${client}`;
 }
 
-export interface QueuePlaceTerms {
+export interface QueueEntryParams {
   readonly keys: ResourceKeys;
   readonly client: string;
   readonly ttlMs: number;
   /** Wakes the waiting caller, so that it takes the lock or asks again. */
   readonly wake: () => void;
   /** Releases a grant that no caller is waiting for. */
-  readonly onStray: (message: string, instance: number) => void;
+  readonly onOrphanedGrant: (message: string, instance: number) => void;
 }
 
-export class QueuePlace {
+export class QueueEntry {
   readonly #context: QuorumContext;
-  readonly #terms: QueuePlaceTerms;
+  readonly #params: QueueEntryParams;
   readonly #ticket: number;
   /** The grants for the last request, by instance. */
   readonly #grants = new Map<number, HandOver>();
-  #last: RoundRunner | undefined;
+  #lastRound: RoundRunner | undefined;
   /** The instances to which the last request was sent at once. */
-  #asked: readonly number[] = [];
-  #previous = '-';
+  #askedInstances: readonly number[] = [];
+  #previousValue = '-';
   #timer: Timer | undefined;
 
-  constructor(context: QuorumContext, terms: QueuePlaceTerms) {
+  constructor(context: QuorumContext, terms: QueueEntryParams) {
     this.#context = context;
-    this.#terms = terms;
+    this.#params = terms;
     this.#ticket = context.settings.world.nowMicros();
   }
 
@@ -70,39 +70,40 @@ export class QueuePlace {
    * Creates a round like `terms`, but whose request takes or renews the caller's place in the queue. The instances that it asks
    * include all those where the previous request is queued.
    */
-  round(terms: RoundTerms): RoundRunner {
+  round(terms: RoundParams): RoundRunner {
     const { firstAsked, hints } = this.#context;
-    const { keys, ttlMs } = this.#terms;
+    const { keys, ttlMs } = this.#params;
     const asked = [
-      ...new Set([...firstAsked.ofQueue(keys.lock), ...this.#queuedAt(), ...this.#grants.keys()]),
+      ...new Set([...firstAsked.ofQueue(keys.lock), ...this.#queuedInstances(), ...this.#grants.keys()]),
     ];
     this.#releasePrevious();
-    this.#previous = this.#last?.claim.value ?? '-';
+    this.#previousValue = this.#lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const request = this.#request(terms.claim, ttlMs, hints.of([keys.resource]));
-    this.#asked = asked;
-    this.#last = new RoundRunner(this.#context, { ...terms, request, asked });
-    return this.#last;
+    const request = this.#buildRequest(terms.claim, ttlMs, hints.of([keys.resource]));
+    this.#askedInstances = asked;
+    this.#lastRound = new RoundRunner(this.#context, { ...terms, request, asked });
+    return this.#lastRound;
   }
 
   /** Handles a message in the client's inbox. */
-  hear(message: string, instance: number): void {
-    const { wake, onStray } = this.#terms;
+  onMessage(message: string, instance: number): void {
+    const { wake, onOrphanedGrant } = this.#params;
     const handOver = parseHandOver(message);
-    if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, OTHERS_FIRST_MS);
+    if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, YIELD_DELAY_MS);
     else if (handOver === undefined) wake();
-    else if (handOver.value === this.#last?.claim.value) this.#addGrant(handOver, instance);
-    else if (handOver.value !== this.#previous || !this.#asked.includes(instance)) onStray(message, instance);
+    else if (handOver.value === this.#lastRound?.claim.value) this.#addGrant(handOver, instance);
+    else if (handOver.value !== this.#previousValue || !this.#askedInstances.includes(instance))
+      onOrphanedGrant(message, instance);
   }
 
   /**
    * Returns a successful voting round if the hand-over messages received so far are enough to hold the lock. Otherwise
    * returns undefined.
    */
-  takeLock(): RoundRunner | undefined {
-    const won = this.#grants.size > 0 ? this.#last?.handOver(this.#grants) : undefined;
+  takeHandedOverLock(): RoundRunner | undefined {
+    const won = this.#grants.size > 0 ? this.#lastRound?.handOver(this.#grants) : undefined;
     if (won === undefined) return undefined;
-    this.#last = won;
+    this.#lastRound = won;
     this.#forgetGrants();
     return won;
   }
@@ -112,15 +113,15 @@ export class QueuePlace {
    * grants that single instances made to it while it waited.
    */
   leave(isAcquired: boolean): void {
-    const runner = this.#last;
-    const instances = new Set([...this.#queuedAt(), ...(isAcquired ? [] : this.#grants.keys())]);
+    const runner = this.#lastRound;
+    const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.#grants.keys())]);
     this.#forgetGrants();
     if (runner === undefined) return;
     this.#releasePrevious();
     for (const instance of instances) {
       const batcher = this.#context.batchers[instance];
-      batcher?.send(this.#request(runner.claim, 0, 0), () => {});
-      if (!isAcquired) batcher?.send(releaseRequest(runner.claim, 'waiters', this.#terms.ttlMs), () => {});
+      batcher?.send(this.#buildRequest(runner.claim, 0, 0), () => {});
+      if (!isAcquired) batcher?.send(releaseRequest(runner.claim, 'waiters', this.#params.ttlMs), () => {});
     }
   }
 
@@ -129,10 +130,10 @@ export class QueuePlace {
    * request, because they may still hold a grant for the previous value.
    */
   #releasePrevious(): void {
-    const runner = this.#last;
-    if (runner === undefined || this.#previous === '-' || (runner.isWon && !runner.mayGrantLate)) return;
+    const runner = this.#lastRound;
+    if (runner === undefined || this.#previousValue === '-' || (runner.isWon && !runner.mayGrantLate)) return;
     const { verdicts, asked, claim } = runner;
-    const request = releaseRequest({ ...claim, value: this.#previous }, 'nobody', this.#terms.ttlMs);
+    const request = releaseRequest({ ...claim, value: this.#previousValue }, 'nobody', this.#params.ttlMs);
     for (const instance of asked)
       if (!['held', 'granted'].includes(verdicts[instance]?.kind ?? ''))
         this.#context.batchers[instance]?.send(request, () => {});
@@ -140,11 +141,11 @@ export class QueuePlace {
 
   #addGrant(handOver: HandOver, instance: number): void {
     const { quorum, hints, settings } = this.#context;
-    const { keys, wake } = this.#terms;
+    const { keys, wake } = this.#params;
     hints.learn(keys.resource, handOver.token);
     this.#grants.set(instance, handOver);
     if (this.#grants.size >= quorum.votes) wake();
-    else this.#timer ??= settings.world.setTimer(wake, GRANTS_WITHIN_MS);
+    else this.#timer ??= settings.world.setTimer(wake, HAND_OVER_QUORUM_TIMEOUT_MS);
   }
 
   #forgetGrants(): void {
@@ -154,18 +155,18 @@ export class QueuePlace {
   }
 
   /** The instances that may have the last request in their queue. */
-  #queuedAt(): readonly number[] {
-    const runner = this.#last;
+  #queuedInstances(): readonly number[] {
+    const runner = this.#lastRound;
     if (runner === undefined || (runner.isWon && !runner.mayGrantLate)) return [];
     const { verdicts, asked } = runner;
     return asked.filter((instance) => ['held', 'unanswered'].includes(verdicts[instance]?.kind ?? ''));
   }
 
-  #request(claim: Claim, ttlMs: number, hint: number): Request {
+  #buildRequest(claim: Claim, ttlMs: number, hint: number): Request {
     return waitRequest(claim, ttlMs, hint, {
       ticket: this.#ticket,
-      client: this.#terms.client,
-      previous: this.#previous,
+      client: this.#params.client,
+      previousValue: this.#previousValue,
     });
   }
 }

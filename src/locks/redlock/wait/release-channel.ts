@@ -12,9 +12,9 @@ const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = 5_000;
 
 export interface ChannelListener {
-  hear(message: string, instance: number): void;
+  onMessage(message: string, instance: number): void;
   /** Called when a release may have been published without being received. */
-  missed(): void;
+  onMissedMessages(): void;
 }
 
 export class ReleaseChannel {
@@ -24,14 +24,14 @@ export class ReleaseChannel {
   readonly #name: string;
   readonly #listeners = new Set<ChannelListener>();
   readonly #unsubscribes = new Set<Unsubscribe>();
-  readonly #retries = new Set<Timer>();
-  readonly #onIdleMessage: ChannelListener['hear'] | undefined;
+  readonly #retryTimers = new Set<Timer>();
+  readonly #onIdleMessage: ChannelListener['onMessage'] | undefined;
   /** How many listeners have ever been added. */
-  uses = 0;
+  useCount = 0;
   #isClosed = false;
 
   /** @param onIdleMessage receives the messages that arrive while the channel has no listeners */
-  constructor(context: QuorumContext, name: string, onIdleMessage?: ChannelListener['hear']) {
+  constructor(context: QuorumContext, name: string, onIdleMessage?: ChannelListener['onMessage']) {
     this.#onIdleMessage = onIdleMessage;
     this.#context = context;
     this.#name = name;
@@ -39,7 +39,7 @@ export class ReleaseChannel {
   }
 
   /** How many instances have confirmed the subscription. */
-  get confirmed(): number {
+  get confirmedCount(): number {
     return this.#unsubscribes.size;
   }
 
@@ -48,7 +48,7 @@ export class ReleaseChannel {
   }
 
   add(listener: ChannelListener): void {
-    this.uses++;
+    this.useCount++;
     this.#listeners.add(listener);
   }
 
@@ -58,12 +58,12 @@ export class ReleaseChannel {
 
   #dispatch(message: string, instance: number): void {
     if (this.#listeners.size === 0) this.#onIdleMessage?.(message, instance);
-    for (const listener of this.#listeners) listener.hear(message, instance);
+    for (const listener of this.#listeners) listener.onMessage(message, instance);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const timer of this.#retries) timer.cancel();
+    for (const timer of this.#retryTimers) timer.cancel();
     for (const stop of this.#unsubscribes) stop();
     this.#unsubscribes.clear();
   }
@@ -88,7 +88,7 @@ export class ReleaseChannel {
     // function.
     stop = () => unsubscribe();
     this.#unsubscribes.add(stop);
-    if (failures > 0) for (const listener of this.#listeners) listener.missed();
+    if (failures > 0) for (const listener of this.#listeners) listener.onMissedMessages();
   }
 
   #retry(batcher: RequestBatcher, failures: number): void {
@@ -97,11 +97,11 @@ export class ReleaseChannel {
     const ceilingMs = Math.min(FIRST_RETRY_MS * 2 ** Math.min(failures, 10), MAX_RETRY_MS);
     const timer = world.setTimer(
       () => {
-        this.#retries.delete(timer);
+        this.#retryTimers.delete(timer);
         void this.#subscribe(batcher, Math.max(failures, 1));
       },
       ceilingMs * (0.5 + world.random() / 2),
     );
-    this.#retries.add(timer);
+    this.#retryTimers.add(timer);
   }
 }

@@ -3,7 +3,7 @@
  * listener, so that callers who compete often don't have to subscribe each time.
  */
 import type { Timer } from '../../../base/world.ts';
-import { instanceTimeoutOf, replyWaitOf } from '../quorum/option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 import { sleep, wakerOf } from './sleep.ts';
@@ -20,7 +20,7 @@ const MAX_CONTENDED = 256;
 /** One caller's subscription to some channels. */
 export interface Subscription {
   /** Whether a quorum has confirmed the subscription, so that messages can be expected to arrive. */
-  readonly hearsQuorum: boolean;
+  readonly isConfirmedByQuorum: boolean;
   /**
    * Resolves once the subscription attempts have finished or timed out.
    * @param ttlMs the TTL of the awaited lock, from which the timeout is derived
@@ -37,7 +37,7 @@ export class ReleaseFeed {
    * The time at which this process last released each lock that other processes were waiting for. The map is keyed by
    * the name of the lock's first channel.
    */
-  readonly #contended = new Map<string, number>();
+  readonly #contendedReleaseAtMs = new Map<string, number>();
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -48,12 +48,12 @@ export class ReleaseFeed {
    * of this class.
    */
   get isActive(): boolean {
-    return this.#channels.size > 0 || this.#contended.size > 0;
+    return this.#channels.size > 0 || this.#contendedReleaseAtMs.size > 0;
   }
 
   /** Whether a quorum has confirmed a subscription to this channel. */
   isOpen(name: string): boolean {
-    return (this.#channels.get(name)?.confirmed ?? 0) >= this.#context.quorum.votes;
+    return (this.#channels.get(name)?.confirmedCount ?? 0) >= this.#context.quorum.votes;
   }
 
   /**
@@ -61,7 +61,7 @@ export class ReleaseFeed {
    * processes can go first. Zero or less means that it may request the lock now.
    */
   yieldMs([name = '']: readonly string[]): number {
-    const atMs = this.#contended.get(name);
+    const atMs = this.#contendedReleaseAtMs.get(name);
     return atMs === undefined ? 0 : atMs + YIELD_MS - this.#context.settings.world.monotonicMs();
   }
 
@@ -72,19 +72,19 @@ export class ReleaseFeed {
   subscribe(
     names: readonly string[],
     listener: ChannelListener,
-    onIdleMessage?: ChannelListener['hear'],
+    onIdleMessage?: ChannelListener['onMessage'],
   ): Subscription {
     const { settings } = this.#context;
     const channels = names.map((name) => this.#open(name, onIdleMessage));
     for (const channel of channels) channel.add(listener);
     const hearsQuorum = () => names.every((name) => this.isOpen(name));
     return {
-      get hearsQuorum() {
+      get isConfirmedByQuorum() {
         return hearsQuorum();
       },
       ready: async (ttlMs) => {
         if (hearsQuorum()) return;
-        const limitMs = Math.min(instanceTimeoutOf(settings, ttlMs), replyWaitOf(settings, 0));
+        const limitMs = Math.min(instanceTimeoutOf(settings, ttlMs), replyTimeoutMs(settings, 0));
         await sleep(
           settings.world,
           limitMs,
@@ -104,17 +104,17 @@ export class ReleaseFeed {
    * @param awaited the channels on which callers wait for this lock
    * @param listeners how many subscribers received the release, including this process
    */
-  noteOwnRelease(
+  recordLocalRelease(
     awaited: readonly string[],
     locks: readonly { readonly channel: string }[],
     listeners: number,
   ): void {
-    if (listeners === 0 && this.#contended.size === 0) return;
+    if (listeners === 0 && this.#contendedReleaseAtMs.size === 0) return;
     const [name = ''] = awaited;
-    this.#contended.delete(name);
+    this.#contendedReleaseAtMs.delete(name);
     if (listeners <= locks.filter(({ channel }) => this.#channels.has(channel)).length) return;
-    if (this.#contended.size >= MAX_CONTENDED) this.#contended.clear();
-    this.#contended.set(name, this.#context.settings.world.monotonicMs());
+    if (this.#contendedReleaseAtMs.size >= MAX_CONTENDED) this.#contendedReleaseAtMs.clear();
+    this.#contendedReleaseAtMs.set(name, this.#context.settings.world.monotonicMs());
   }
 
   /** Closes all subscriptions. */
@@ -122,7 +122,7 @@ export class ReleaseFeed {
     for (const name of [...this.#channels.keys()]) this.#close(name);
   }
 
-  #open(name: string, onIdleMessage: ChannelListener['hear'] | undefined): ReleaseChannel {
+  #open(name: string, onIdleMessage: ChannelListener['onMessage'] | undefined): ReleaseChannel {
     const channel = this.#channels.get(name) ?? new ReleaseChannel(this.#context, name, onIdleMessage);
     this.#channels.set(name, channel);
     return channel;
@@ -135,10 +135,10 @@ export class ReleaseFeed {
   #closeLater(name: string): void {
     const channel = this.#channels.get(name);
     if (channel === undefined || channel.hasListeners || this.#closeTimers.has(name)) return;
-    const { uses } = channel;
+    const { useCount } = channel;
     const timer = this.#context.settings.world.setTimer(() => {
       this.#closeTimers.delete(name);
-      if (channel.uses === uses) this.#close(name);
+      if (channel.useCount === useCount) this.#close(name);
       else this.#closeLater(name);
     }, KEEP_OPEN_MS);
     this.#closeTimers.set(name, timer);

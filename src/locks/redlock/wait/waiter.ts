@@ -3,11 +3,11 @@
  * its *inbox*, on which it is handed the lock or told to retry. All other waiters are woken together by a release on
  * the lock's channel.
  */
-import { microtask } from '../../../base/event-loop.ts';
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { ResourceKeys } from '../core/key.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { inboxOf, QueuePlace } from './queue-place.ts';
+import { inboxOf, QueueEntry } from './queue-place.ts';
 import type { ReleaseFeed, Subscription } from './release-feed.ts';
 import type { Waker } from './sleep.ts';
 
@@ -18,10 +18,10 @@ export interface WaiterServices {
   /** Identifies this Redlock object in the queues. */
   readonly client: string;
   /** Releases a grant that no caller is waiting for. */
-  readonly onStray: (keys: ResourceKeys, message: string, instance: number) => void;
+  readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
 }
 
-export interface WaiterTerms {
+export interface WaiterParams {
   readonly ttlMs: number;
   /** The channels of the lock's resources. */
   readonly channels: readonly string[];
@@ -31,44 +31,44 @@ export interface WaiterTerms {
 
 export class Waiter implements Waker {
   readonly #services: WaiterServices;
-  readonly #terms: WaiterTerms;
-  #place: QueuePlace | undefined;
+  readonly #params: WaiterParams;
+  #queueEntry: QueueEntry | undefined;
   #inbox: Subscription | undefined;
   #broadcasts: Subscription | undefined;
   /**
    * The value of the last release seen. It filters out duplicates, because several instances may publish the same
    * release.
    */
-  #lastRelease = '';
+  #lastReleasedValue = '';
   #isWoken = false;
   #wake: (() => void) | undefined;
 
-  constructor(services: WaiterServices, terms: WaiterTerms) {
+  constructor(services: WaiterServices, terms: WaiterParams) {
     this.#services = services;
-    this.#terms = terms;
+    this.#params = terms;
   }
 
   /**
    * The caller's place in the lock's queue. It is undefined until a quorum of instances can reach the caller's own
    * pub/sub channel (its inbox).
    */
-  get place(): QueuePlace | undefined {
-    if (this.#inbox?.hearsQuorum === true) this.#place ??= this.#newPlace();
-    return this.#place;
+  get queueEntry(): QueueEntry | undefined {
+    if (this.#inbox?.isConfirmedByQuorum === true) this.#queueEntry ??= this.#createQueueEntry();
+    return this.#queueEntry;
   }
 
   /** Whether the next release can be expected to wake the caller. */
-  get hearsReleases(): boolean {
-    return (this.#broadcasts ?? this.#inbox)?.hearsQuorum === true;
+  get isSubscribedToReleases(): boolean {
+    return (this.#broadcasts ?? this.#inbox)?.isConfirmedByQuorum === true;
   }
 
   /**
    * Reuses a pub/sub subscription that earlier callers left open, so that this caller can join the lock's queue with
    * its very first request.
    */
-  resume(): void {
+  reuseSubscription(): void {
     const { releaseFeed, client } = this.#services;
-    const { queued, channels } = this.#terms;
+    const { queued, channels } = this.#params;
     if (queued !== undefined) {
       if (releaseFeed.isOpen(inboxOf(queued, client))) this.#openInbox(queued);
     } else if (channels.every((name) => releaseFeed.isOpen(name))) this.#openBroadcasts();
@@ -79,7 +79,7 @@ export class Waiter implements Waker {
    * @returns true if a subscription is new. The caller must then retry, because it may have missed the release
    */
   async listen(verdicts: readonly Verdict[]): Promise<boolean> {
-    const { queued, ttlMs } = this.#terms;
+    const { queued, ttlMs } = this.#params;
     const ignoresQueue = verdicts.some(
       (one) => one.kind === 'held' && (one.by !== undefined || one.ignoresQueue),
     );
@@ -89,7 +89,7 @@ export class Waiter implements Waker {
     ].filter((subscription) => subscription !== false);
     if (opened.length === 0) return false;
     await Promise.all(opened.map((subscription) => subscription.ready(ttlMs)));
-    return opened.some(({ hearsQuorum }) => hearsQuorum);
+    return opened.some(({ isConfirmedByQuorum }) => isConfirmedByQuorum);
   }
 
   /**
@@ -101,7 +101,7 @@ export class Waiter implements Waker {
   }
 
   onWake(wake: () => void): () => void {
-    if (this.#isWoken) microtask(wake);
+    if (this.#isWoken) realQueueMicrotask(wake);
     else this.#wake = wake;
     return () => {
       this.#wake = undefined;
@@ -109,38 +109,44 @@ export class Waiter implements Waker {
   }
 
   close(isAcquired: boolean): void {
-    this.#place?.leave(isAcquired);
+    this.#queueEntry?.leave(isAcquired);
     this.#inbox?.close();
     this.#broadcasts?.close();
   }
 
   #openInbox(keys: ResourceKeys): Subscription {
-    const { releaseFeed, client, onStray } = this.#services;
-    const stray = (message: string, instance: number) => onStray(keys, message, instance);
-    const hear = (message: string, instance: number) =>
-      this.#place === undefined ? stray(message, instance) : this.#place.hear(message, instance);
-    this.#inbox = releaseFeed.subscribe([inboxOf(keys, client)], { hear, missed: this.#wakeUp }, stray);
+    const { releaseFeed, client, onOrphanedGrant } = this.#services;
+    const stray = (message: string, instance: number) => onOrphanedGrant(keys, message, instance);
+    const onMessage = (message: string, instance: number) =>
+      this.#queueEntry === undefined
+        ? stray(message, instance)
+        : this.#queueEntry.onMessage(message, instance);
+    this.#inbox = releaseFeed.subscribe(
+      [inboxOf(keys, client)],
+      { onMessage, onMissedMessages: this.#wakeUp },
+      stray,
+    );
     return this.#inbox;
   }
 
   #openBroadcasts(): Subscription {
-    const hear = (value: string) => {
-      if (value !== this.#lastRelease) this.#wakeUp();
-      this.#lastRelease = value;
+    const onMessage = (value: string) => {
+      if (value !== this.#lastReleasedValue) this.#wakeUp();
+      this.#lastReleasedValue = value;
     };
-    this.#broadcasts = this.#services.releaseFeed.subscribe(this.#terms.channels, {
-      hear,
-      missed: this.#wakeUp,
+    this.#broadcasts = this.#services.releaseFeed.subscribe(this.#params.channels, {
+      onMessage,
+      onMissedMessages: this.#wakeUp,
     });
     return this.#broadcasts;
   }
 
-  #newPlace(): QueuePlace | undefined {
-    const { context, client, onStray } = this.#services;
-    const { queued: keys, ttlMs } = this.#terms;
+  #createQueueEntry(): QueueEntry | undefined {
+    const { context, client, onOrphanedGrant } = this.#services;
+    const { queued: keys, ttlMs } = this.#params;
     if (keys === undefined) return undefined;
-    const stray = (message: string, instance: number) => onStray(keys, message, instance);
-    return new QueuePlace(context, { keys, client, ttlMs, wake: this.#wakeUp, onStray: stray });
+    const stray = (message: string, instance: number) => onOrphanedGrant(keys, message, instance);
+    return new QueueEntry(context, { keys, client, ttlMs, wake: this.#wakeUp, onOrphanedGrant: stray });
   }
 
   readonly #wakeUp = (): void => {

@@ -4,27 +4,27 @@
  */
 export class CheckQueue {
   readonly #check: (path: string) => Promise<void>;
-  readonly #fail: (error: unknown) => void;
-  readonly #waiting = new Set<string>();
+  readonly #onError: (error: unknown) => void;
+  readonly #queuedPaths = new Set<string>();
   #isRunning = false;
 
   constructor(check: (path: string) => Promise<void>, fail: (error: unknown) => void) {
     this.#check = check;
-    this.#fail = fail;
+    this.#onError = fail;
   }
 
   add(path: string): void {
-    this.#waiting.add(path);
+    this.#queuedPaths.add(path);
     if (!this.#isRunning) void this.#run();
   }
 
   async #run(): Promise<void> {
     this.#isRunning = true;
     // Iterating a Set also visits the entries that are added during the loop.
-    for (const path of this.#waiting) {
+    for (const path of this.#queuedPaths) {
       await new Promise((resolve) => setImmediate(resolve));
-      this.#waiting.delete(path);
-      await this.#check(path).catch(this.#fail);
+      this.#queuedPaths.delete(path);
+      await this.#check(path).catch(this.#onError);
     }
     this.#isRunning = false;
   }

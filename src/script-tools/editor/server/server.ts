@@ -16,14 +16,14 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { VERSION } from '../../../base/package-version.ts';
-import { reasonOf } from '../../../base/system-error.ts';
+import { describeSystemError } from '../../../base/system-error.ts';
 import { CONFIG_FILE_NAME } from '../../project/check/config-file.ts';
 import { isSourceFile } from '../../project/embedded/read-source-files.ts';
 import type { FilePlace } from '../../project/embedded/text.ts';
 import { CheckQueue } from './check-queue.ts';
 import { codeLenses } from './feature/code-lens.ts';
 import { completions, withDocumentation } from './feature/completion.ts';
-import { definition } from './feature/definition.ts';
+import { findDefinition } from './feature/definition.ts';
 import { lintOpenFile, toDiagnostics } from './feature/diagnostic.ts';
 import { hover } from './feature/hover.ts';
 import { LastDiagnostics } from './feature/last-diagnostics.ts';
@@ -62,7 +62,7 @@ export function startServer(connection: Connection): void {
     connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Warning, message }),
   );
   const last = new LastDiagnostics();
-  const checks = new CheckQueue(publish, (error) => connection.console.error(reasonOf(error)));
+  const checks = new CheckQueue(publish, (error) => connection.console.error(describeSystemError(error)));
 
   async function publish(path: string): Promise<void> {
     const document = files.documentOf(path);
@@ -72,7 +72,9 @@ export function startServer(connection: Connection): void {
     const linted = lintOpenFile(path, project);
     const found = toDiagnostics(path, linted, project);
     const compiles = !linted.some(({ isFatal }) => isFatal);
-    const diagnostics = isSourceFile(path) ? found : last.with(path, { lines, diagnostics: found }, compiles);
+    const diagnostics = isSourceFile(path)
+      ? found
+      : last.update(path, { lines, diagnostics: found }, compiles);
     connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
   }
 
@@ -83,12 +85,12 @@ export function startServer(connection: Connection): void {
   function onFilesChanged(changed: readonly string[]): void {
     project.refresh();
     const isConfiguration = changed.some((path) => path.endsWith(`/${CONFIG_FILE_NAME}`));
-    const wholes = new Set(changed.flatMap((path) => project.luaFilesAround(path).scriptsIncluding(path)));
+    const wholes = new Set(changed.flatMap((path) => project.luaIndexFor(path).scriptsIncluding(path)));
     for (const path of files.paths)
       if (
         isConfiguration ||
         project
-          .luaFilesAround(path)
+          .luaIndexFor(path)
           .scriptsIncluding(path)
           .some((whole) => wholes.has(whole))
       )
@@ -117,7 +119,7 @@ function initialize(connection: Connection, project: Project, session: Session):
   connection.onInitialize((params) => {
     session.phase = 'running';
     session.client = params.capabilities;
-    project.open(directoriesOf(params));
+    project.setWorkspaceFolders(directoriesOf(params));
     // Our VS Code extension sets this option, because it has commands to run and debug scripts.
     const canRun = params.initializationOptions?.canRun === true;
     const capabilities = { ...CAPABILITIES, ...(canRun && { codeLensProvider: {} }) };
@@ -167,7 +169,7 @@ function registerRequestHandlers(connection: Connection, project: Project, sessi
       hover(at(params), project, hasMarkdown(session.client.textDocument?.hover?.contentFormat)),
     ),
   );
-  connection.onDefinition(whileRunning((params) => definition(at(params), project)));
+  connection.onDefinition(whileRunning((params) => findDefinition(at(params), project)));
   connection.onReferences(whileRunning(async (params) => [...(await references(at(params), project))]));
   connection.onRenameRequest(whileRunning((params) => rename(at(params), params.newName, project)));
   connection.onCodeAction(

@@ -12,10 +12,10 @@ import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
 const REPORT_PATH = 'coverage/lua/lcov.info';
 
 /** Maps each line number (1-based) to its execution count. */
-type Lines = ReadonlyMap<number, number>;
+type HitsByLine = ReadonlyMap<number, number>;
 
 /** Parses an lcov report into line counts per file. */
-export function readReport(text: string, directory: string): ReadonlyMap<string, Lines> {
+export function readReport(text: string, directory: string): ReadonlyMap<string, HitsByLine> {
   const files = new Map<string, Map<number, number>>();
   let lines = new Map<number, number>();
   for (const [, kind, value = ''] of text.matchAll(/^(SF|DA):(.*)$/gm)) {
@@ -42,7 +42,7 @@ export function registerCoverage(code: VsCodeApi, workspaceState: Memento): read
     });
   const ran = style('diffEditor.insertedLineBackground', 'testing.iconPassed');
   const missed = style('diffEditor.removedLineBackground', 'testing.iconFailed');
-  let files: ReadonlyMap<string, Lines> = new Map();
+  let files: ReadonlyMap<string, HitsByLine> = new Map();
   const show = (editor: TextEditor): void => {
     const lines = [...(files.get(editor.document.fileName) ?? [])];
     const rangesOf = (isRun: boolean) =>

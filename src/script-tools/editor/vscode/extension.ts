@@ -8,15 +8,18 @@ import { registerCoverage } from './coverage.ts';
 import { type Client, requestParameterNames, startLanguageServer } from './language-server.ts';
 import { registerDebugger } from './script-run.ts';
 
-export function activate({ subscriptions, workspaceState: memory }: code.ExtensionContext): void {
+export function activate({ subscriptions, workspaceState }: code.ExtensionContext): void {
   const tell = (message: string): void => {
-    if (memory.get(message) === true) return;
-    void memory.update(message, true);
+    if (workspaceState.get(message) === true) return;
+    void workspaceState.update(message, true);
     void code.window.showInformationMessage(message);
   };
   const client = startLanguageServer(code, connect, { tell, subscriptions });
-  const namesOf = async (program: string) => requestParameterNames(await client, program);
-  subscriptions.push(...registerDebugger(code, { memory, namesOf }), ...registerCoverage(code, memory));
+  const parameterNamesOf = async (program: string) => requestParameterNames(await client, program);
+  subscriptions.push(
+    ...registerDebugger(code, { workspaceState, parameterNamesOf }),
+    ...registerCoverage(code, workspaceState),
+  );
   subscriptions.push({ dispose: () => void client.then((running) => running?.stop()) });
 }
 

@@ -14,14 +14,14 @@ export function findTidelock(directory: string): string | undefined {
 }
 
 /** The environment variable that makes the editor's Electron binary run as plain Node. */
-export const AS_NODE = { ELECTRON_RUN_AS_NODE: '1' };
+export const RUN_AS_NODE_ENV = { ELECTRON_RUN_AS_NODE: '1' };
 
 /**
  * Whether the CLI has a subcommand, which an older version may lack. This runs `help NAME`, because `NAME --help` would
  * succeed and print the general help.
  */
 export function hasSubcommand(command: string, name: string): Promise<boolean> {
-  const env = { ...process.env, ...AS_NODE };
+  const env = { ...process.env, ...RUN_AS_NODE_ENV };
   return new Promise((resolve) => {
     execFile(process.execPath, [command, 'help', name], { env }, (error) => resolve(error === null));
   });

@@ -29,7 +29,7 @@ export const NOT_INSTALLED_MESSAGE =
 export const TOO_OLD_MESSAGE =
   'The version of tidelock in this project has no language server. To upgrade, run: npm install --save-dev tidelock@latest';
 
-const SCRIPT = /\b(?:redis|server)\.p?call\b/;
+const REDIS_CALL_PATTERN = /\b(?:redis|server)\.p?call\b/;
 
 /** Resolves to the running client, or to undefined if the project has no tidelock with a language server. */
 export async function startLanguageServer(
@@ -42,7 +42,7 @@ export async function startLanguageServer(
 ): Promise<Client | undefined> {
   const tellAtScript = (message: string): undefined => {
     const look = (document: TextDocument): void => {
-      if (SCRIPT.test(document.getText())) notifyOnce(message);
+      if (REDIS_CALL_PATTERN.test(document.getText())) notifyOnce(message);
     };
     workspace.textDocuments.forEach(look);
     subscriptions.push(workspace.onDidOpenTextDocument(look));

@@ -5,17 +5,17 @@ import { splitArguments } from '../../../base/split-arguments.ts';
 import { parseScriptSelector } from '../../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import type { VsCodeApi } from './code.ts';
-import { AS_NODE, findTidelock } from './installed-tidelock.ts';
+import { findTidelock, RUN_AS_NODE_ENV } from './installed-tidelock.ts';
 import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
 
-const TYPE = 'tidelock';
+const DEBUG_TYPE = 'tidelock';
 
 /** The dependencies of the prompt that asks for a script's keys and arguments. */
 export interface PromptContext {
   /** Stores the user's input for the next run. */
-  readonly memory: Memento;
+  readonly workspaceState: Memento;
   /** Returns the names that the script uses for its keys and arguments. */
-  readonly namesOf: (program: string) => Promise<string | undefined>;
+  readonly parameterNamesOf: (program: string) => Promise<string | undefined>;
 }
 
 export function registerDebugger(code: VsCodeApi, promptContext: PromptContext): readonly Disposable[] {
@@ -23,7 +23,7 @@ export function registerDebugger(code: VsCodeApi, promptContext: PromptContext):
   const start = (noDebug: boolean) => (program?: string) => {
     const directory = workspace.workspaceFolders?.[0];
     const configuration = {
-      type: TYPE,
+      type: DEBUG_TYPE,
       request: 'launch',
       name: 'Redis script',
       ...(program && { program }),
@@ -33,17 +33,17 @@ export function registerDebugger(code: VsCodeApi, promptContext: PromptContext):
   return [
     commands.registerCommand('tidelock.run', start(true)),
     commands.registerCommand('tidelock.debug', start(false)),
-    debug.registerDebugConfigurationProvider(TYPE, {
+    debug.registerDebugConfigurationProvider(DEBUG_TYPE, {
       resolveDebugConfiguration: (_directory, given) =>
-        withProgram(given, window.activeTextEditor?.document.fileName),
+        withDefaults(given, window.activeTextEditor?.document.fileName),
       resolveDebugConfigurationWithSubstitutedVariables: (_directory, given) =>
         needsPrompt(given) ? promptForArguments(code, given, promptContext) : given,
     }),
-    debug.registerDebugAdapterDescriptorFactory(TYPE, {
+    debug.registerDebugAdapterDescriptorFactory(DEBUG_TYPE, {
       createDebugAdapterDescriptor: ({ workspaceFolder, configuration }: DebugSession) => {
         const command = findTidelock(directoryOf(workspaceFolder, configuration));
         if (command === undefined) throw new Error(NOT_INSTALLED_MESSAGE);
-        const env = { ...(process.env as Record<string, string>), ...AS_NODE };
+        const env = { ...(process.env as Record<string, string>), ...RUN_AS_NODE_ENV };
         return new code.DebugAdapterExecutable(process.execPath, [command, 'debug', '--dap'], { env });
       },
     }),
@@ -55,10 +55,10 @@ function directoryOf(directory: WorkspaceFolder | undefined, { program = '.' }: 
 }
 
 /** Fills in the defaults. Pressing F5 without a launch.json debugs the open file. */
-function withProgram(given: DebugConfiguration, file: string | undefined): DebugConfiguration {
+function withDefaults(given: DebugConfiguration, file: string | undefined): DebugConfiguration {
   const configuration = {
     ...given,
-    type: TYPE,
+    type: DEBUG_TYPE,
     request: given.request || 'launch',
     name: given.name || 'Redis script',
   };
@@ -77,7 +77,7 @@ function needsPrompt({ program, command, keys, args }: DebugConfiguration): bool
 async function promptForArguments(
   { window, workspace }: VsCodeApi,
   given: DebugConfiguration,
-  { memory, namesOf }: PromptContext,
+  { workspaceState, parameterNamesOf }: PromptContext,
 ): Promise<DebugConfiguration | undefined> {
   const { program } = given;
   const file = program.endsWith('.lua') ? program : parseScriptSelector(program)?.file;
@@ -96,12 +96,12 @@ async function promptForArguments(
     title: isOfFunctions
       ? 'Enter the function name, its keys, a comma, then its arguments'
       : 'Enter the keys, a comma, then the arguments',
-    placeHolder: isOfFunctions ? 'my_function stock , 2' : ((await namesOf(program)) ?? 'stock , 2'),
-    value: memory.get(id, ''),
+    placeHolder: isOfFunctions ? 'my_function stock , 2' : ((await parameterNamesOf(program)) ?? 'stock , 2'),
+    value: workspaceState.get(id, ''),
     validateInput: (text) => (splitArguments(text) === undefined ? 'Missing closing quote' : undefined),
   });
   if (line === undefined) return undefined;
-  await memory.update(id, line);
+  await workspaceState.update(id, line);
   return { ...given, ...parseKeysAndArguments(line, isOfFunctions) };
 }
 

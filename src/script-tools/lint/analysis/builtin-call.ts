@@ -11,29 +11,29 @@ import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
 import type { Call } from '../syntax/tree.ts';
 import { type LocatedArguments, loopValuesOf } from '../value/builtin.ts';
 import { toCallArgument } from '../value/call-argument.ts';
-import type { Frame, Settings } from '../value/frame.ts';
-import { orError } from '../value/reply.ts';
+import type { AnalysisSettings, Frame } from '../value/frame.ts';
+import { withPcallError } from '../value/reply.ts';
 import { rejectedTypes, TYPE, UNKNOWN, type Value, withFacts } from '../value/value.ts';
 import { checkRequest } from './redis-call.ts';
 
 interface CallContext {
-  readonly settings: Settings;
+  readonly settings: AnalysisSettings;
   readonly frame: Frame;
 }
 
-type Check = (args: LocatedArguments, call: Call, context: CallContext) => Value | undefined;
+type BuiltinCheck = (args: LocatedArguments, call: Call, context: CallContext) => Value | undefined;
 
-const CHECKS: Readonly<Record<string, Check>> = {
-  'redis.call': (args, call, context) => callCommand(args, call, context, false),
-  'redis.pcall': (args, call, context) => orError(callCommand(args, call, context, true)),
+const CHECK_BY_BUILTIN: Readonly<Record<string, BuiltinCheck>> = {
+  'redis.call': (args, call, context) => checkCommandCall(args, call, context, false),
+  'redis.pcall': (args, call, context) => withPcallError(checkCommandCall(args, call, context, true)),
   unpack: checkUnpack,
   tostring: ({ values: [value] }, { at }, { settings: { report } }) => {
     if (value !== undefined) checkLostDigits(value, at, report);
     return undefined;
   },
   'redis.log': checkLog,
-  pairs: (args) => iterate('pairs', args),
-  ipairs: (args) => iterate('ipairs', args),
+  pairs: (args) => inferIterator('pairs', args),
+  ipairs: (args) => inferIterator('ipairs', args),
 };
 
 /**
@@ -50,28 +50,28 @@ export function checkBuiltinCall(
   checkFirstArgument(name, args, report);
   portability?.call(name, call.at, args.values);
   checkDebugging(name, call.at, report);
-  return Object.hasOwn(CHECKS, name) ? CHECKS[name]?.(args, call, context) : undefined;
+  return Object.hasOwn(CHECK_BY_BUILTIN, name) ? CHECK_BY_BUILTIN[name]?.(args, call, context) : undefined;
 }
 
 /** Reports a first argument of the wrong type, with the message that Lua would raise. */
-function checkFirstArgument(name: string, { values, places }: LocatedArguments, report: Report): void {
+function checkFirstArgument(name: string, { values, offsets }: LocatedArguments, report: Report): void {
   const needed = FIRST_ARGUMENT_TYPES.get(name);
   const [value] = values;
-  const [at] = places;
+  const [at] = offsets;
   if (needed === undefined || value === undefined || at === undefined) return;
-  const wrong = wrongTypes(value, needed);
+  const wrong = rejectedParameterTypes(value, needed);
   if (wrong !== 0) reportFirstArgument(name, { needed, types: wrong, at }, report);
 }
 
 /** Returns the types that a parameter rejects. Lua coerces numbers to strings, and numeric strings to numbers. */
-function wrongTypes(value: Value, needed: 'string' | 'number' | 'table'): number {
+function rejectedParameterTypes(value: Value, needed: 'string' | 'number' | 'table'): number {
   if (needed === 'table') return rejectedTypes(value, TYPE.table);
   const isWord = typeof value.constant === 'string' && toNumber(value.constant) === undefined;
   return needed === 'number' && isWord ? TYPE.string : rejectedTypes(value, TYPE.string | TYPE.number);
 }
 
-function callCommand(
-  { values, places, isOpen, mayUnpackNothing }: LocatedArguments,
+function checkCommandCall(
+  { values, offsets, mayHaveMore, mayUnpackNothing }: LocatedArguments,
   { at, args }: Call,
   { settings, frame }: CallContext,
   isCaught: boolean,
@@ -79,14 +79,14 @@ function callCommand(
   const { report, target, portability, validRequests, callsSetresp } = settings;
   for (const arg of args) settings.helpers?.addPlainUse(arg);
   if (values.length === 0) {
-    if (!isOpen) reportNoCommand(at, report);
+    if (!mayHaveMore) reportNoCommand(at, report);
     return UNKNOWN;
   }
-  const words = values.map((value, i) => toCallArgument(value, places[i] ?? at, args[i]));
+  const words = values.map((value, i) => toCallArgument(value, offsets[i] ?? at, args[i]));
   const onWrite = (name: string): void => {
-    frame.writes ??= name;
+    frame.firstWriteCommand ??= name;
   };
-  const reply = checkRequest({ words, isOpen, mayUnpackNothing }, at, {
+  const reply = checkRequest({ words, mayHaveMore, mayUnpackNothing }, at, {
     report,
     target,
     portability,
@@ -103,21 +103,25 @@ function checkUnpack({ values }: LocatedArguments, call: Call, { settings }: Cal
   checkUnpackLimit(values, call, settings.report);
   const [list] = values;
   const sources = list?.table === undefined ? UNKNOWN.sources : list.sources;
-  return withFacts(UNKNOWN, { sources, rest: 'unknown' });
+  return withFacts(UNKNOWN, { sources, extraResults: 'unknown' });
 }
 
-function iterate(name: string, { values: [value] }: LocatedArguments): Value {
+function inferIterator(name: string, { values: [value] }: LocatedArguments): Value {
   return withFacts(UNKNOWN, {
-    rest: 'unknown',
+    extraResults: 'unknown',
     elements: loopValuesOf(name, value),
     growsWith: value?.growsWith,
   });
 }
 
 /** Checks that `redis.log` gets a level and then a message. */
-function checkLog({ values, isOpen }: LocatedArguments, call: Call, { settings }: CallContext): undefined {
+function checkLog(
+  { values, mayHaveMore }: LocatedArguments,
+  call: Call,
+  { settings }: CallContext,
+): undefined {
   const isWrong =
-    (values.length < 2 && !isOpen) ||
+    (values.length < 2 && !mayHaveMore) ||
     (typeof values[0]?.constant === 'string' && toNumber(values[0].constant) === undefined);
   if (isWrong) reportMissingLogLevel(call, settings.report);
 }

@@ -16,7 +16,7 @@ export interface Registration {
 /** Returns the `redis.register_function` calls at the top level of a library. */
 export function findRegistrations({ statements }: Block): readonly Registration[] {
   return statements.flatMap((statement) =>
-    statement.kind === 'call' && statement.call.kind === 'call' && isRegister(statement.call.callee)
+    statement.kind === 'call' && statement.call.kind === 'call' && isRegisterFunction(statement.call.callee)
       ? [{ statement, ...readArguments(statement.call.args) }]
       : [],
   );
@@ -31,12 +31,12 @@ export function findCallbacks(block: Block): Callbacks {
         : callback?.kind === 'name'
           ? callback.variable
           : undefined;
-    if (key !== undefined) found.set(key, { isReadonly: hasNoWrites(flags) });
+    if (key !== undefined) found.set(key, { isReadonly: hasNoWritesFlag(flags) });
   }
   return found;
 }
 
-function isRegister(e: Expression): boolean {
+function isRegisterFunction(e: Expression): boolean {
   return e.kind === 'index' && e.key.kind === 'string' && e.key.value === 'register_function';
 }
 
@@ -48,7 +48,7 @@ function readArguments([first, second]: readonly Expression[]): Omit<Registratio
   return { name: named('function_name'), callback: named('callback'), flags: named('flags') };
 }
 
-function hasNoWrites(flags: Expression | undefined): boolean {
+function hasNoWritesFlag(flags: Expression | undefined): boolean {
   return (
     flags?.kind === 'table' &&
     flags.items.some(({ value }) => value.kind === 'string' && value.value.toLowerCase() === 'no-writes')

@@ -1,5 +1,5 @@
 /** Type narrowing by conditions: inside `if v then`, `v` is neither nil nor false. */
-import type { Binary, Expression, Operation, Variable } from '../syntax/tree.ts';
+import type { BinaryOperation, BinaryOperator, Expression, Variable } from '../syntax/tree.ts';
 import type { Environment } from '../value/frame.ts';
 import { ANY, FALSY, narrow, TYPE, UNKNOWN, union, type Value, withFacts } from '../value/value.ts';
 
@@ -13,7 +13,7 @@ export interface Branches {
 }
 
 /** Maps the names that Lua's `type()` returns to TYPE bits. */
-const TYPE_OF: Readonly<Record<string, number>> = {
+const TYPE_BITS_BY_NAME: Readonly<Record<string, number>> = {
   nil: TYPE.nil,
   boolean: TYPE.true | TYPE.false,
   number: TYPE.number,
@@ -45,7 +45,7 @@ export function narrowByCondition(
 }
 
 /** For each comparison `#list OP n`: the least length of the list if it is true, and if it is false. */
-const MIN_LENGTHS: Partial<Record<Binary, (n: number) => readonly [number, number]>> = {
+const MIN_LENGTHS_BY_OPERATOR: Partial<Record<BinaryOperator, (n: number) => readonly [number, number]>> = {
   '>': (n) => [n + 1, 0],
   '>=': (n) => [n, 0],
   '<': (n) => [0, n],
@@ -70,12 +70,12 @@ function narrowByLength(e: Expression, value: Value, environment: Environment): 
   if (e.kind === 'index' && e.key.kind === 'number') return branches(e.object, [e.key.value]);
   if (e.kind !== 'binary' || e.left.kind !== 'unary' || e.left.operator !== '#' || e.right.kind !== 'number')
     return undefined;
-  return branches(e.left.operand, MIN_LENGTHS[e.operator]?.(e.right.value));
+  return branches(e.left.operand, MIN_LENGTHS_BY_OPERATOR[e.operator]?.(e.right.value));
 }
 
 /** Narrows the operands of an operation that would have raised an error for nil or false, such as `n < 5` or `n + 1`. */
 export function narrowAfterOperation(
-  { operator, left, right }: Operation,
+  { operator, left, right }: BinaryOperation,
   environment: Environment,
 ): Environment {
   if (operator === '==' || operator === '~=') return environment;
@@ -122,7 +122,7 @@ function typeCallGuard(call: Expression, name: Expression): readonly [Variable, 
   const [argument] = call.args;
   if (call.callee.name !== 'type' || argument?.kind !== 'name' || argument.variable === undefined)
     return undefined;
-  const types = Object.hasOwn(TYPE_OF, name.value) ? TYPE_OF[name.value] : undefined;
+  const types = Object.hasOwn(TYPE_BITS_BY_NAME, name.value) ? TYPE_BITS_BY_NAME[name.value] : undefined;
   return types === undefined ? undefined : [argument.variable, types];
 }
 
@@ -138,7 +138,7 @@ function typesWhenFalse(e: Expression, types: number): number {
 
 function withTypes(environment: Environment, variable: Variable, types: number): Environment {
   // Any call may undo what a condition has shown about this variable.
-  if (variable.isChangedInside) return environment;
+  if (variable.isAssignedInClosure) return environment;
   const value = environment.get(variable) ?? UNKNOWN;
   const narrowed = narrow(value, types);
   return narrowed === value ? environment : new Map(environment).set(variable, narrowed);

@@ -5,46 +5,49 @@
  */
 
 import { isSame, textOf } from '../syntax/request.ts';
-import type { Call, Expression, Operation } from '../syntax/tree.ts';
+import type { BinaryOperation, Call, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
 import { walk } from '../syntax/walk.ts';
 
-interface Tests {
+interface ClassifiedTests {
   /** Tests that would be a mistake on their own, but are correct in combination with the rest of the condition. */
-  readonly completed: readonly Expression[];
+  readonly defensiveTests: readonly Expression[];
   /** Comparisons with nil or false that protect a use of the same value in another part of the condition. */
   readonly guards: readonly Expression[];
 }
 
 /** Classifies the parts of an `and` or `or`. */
-export function classifyTests(e: Operation): Tests {
+export function classifyTests(e: BinaryOperation): ClassifiedTests {
   const parts = operandsOf(e, e.operator);
   const falsy = new Set(parts.map(falsySubject));
   const measured = new Set<string | undefined>();
   const mentions: (string | undefined)[] = [];
   walk(parts, (node) => {
-    if (node.kind === 'name' || node.kind === 'index') mentions.push(keyOf(node));
-    if (node.kind === 'unary' && node.operator === '#') measured.add(keyOf(node.operand));
-    else if (node.kind === 'index' && node.key.kind === 'number') measured.add(keyOf(node.object));
-    else if (calledName(node) === 'next') measured.add(keyOf((node as Call).args[0]));
+    if (node.kind === 'name' || node.kind === 'index') mentions.push(expressionKeyOf(node));
+    if (node.kind === 'unary' && node.operator === '#') measured.add(expressionKeyOf(node.operand));
+    else if (node.kind === 'index' && node.key.kind === 'number') measured.add(expressionKeyOf(node.object));
+    else if (calledName(node) === 'next') measured.add(expressionKeyOf((node as Call).args[0]));
   });
-  const completed = parts.flatMap((part) => {
+  const defensiveTests = parts.flatMap((part) => {
     const compared = comparedWith(part, 'nil');
     // In `v ~= nil and v == wanted`, the second test also rules out false.
     const isOnlyEqual = (other: Expression): boolean =>
-      other.kind === 'binary' && other.operator === '==' && other !== part && keyOf(other.left) === compared;
+      other.kind === 'binary' &&
+      other.operator === '==' &&
+      other !== part &&
+      expressionKeyOf(other.left) === compared;
     if (compared !== undefined)
       return falsy.has(compared) || (e.operator === 'and' && parts.some(isOnlyEqual)) ? [part] : [];
     if (parts.some((other) => comparesNumberAndString(part, other))) return [part];
     const tested = part.kind === 'unary' && part.operator === 'not' ? part.operand : part;
-    const key = keyOf(tested);
+    const key = expressionKeyOf(tested);
     return key !== undefined && measured.has(key) ? [tested] : [];
   });
   const guards = parts.filter((part) => {
     const subject = comparedWith(part, 'nil') ?? comparedWith(part, 'false');
     return subject !== undefined && mentions.indexOf(subject) !== mentions.lastIndexOf(subject);
   });
-  return { completed, guards };
+  return { defensiveTests, guards };
 }
 
 /** Whether two tests compare one value with a number and with its string form, as `v == 0` and `v == '0'` do. */
@@ -64,23 +67,24 @@ function operandsOf(e: Expression, operator: string): readonly Expression[] {
 
 /** Returns the `v` in `v`, `not v` or `v == false`. */
 function falsySubject(e: Expression): string | undefined {
-  if (e.kind === 'unary' && e.operator === 'not') return keyOf(e.operand);
-  return comparedWith(e, 'false') ?? keyOf(e);
+  if (e.kind === 'unary' && e.operator === 'not') return expressionKeyOf(e.operand);
+  return comparedWith(e, 'false') ?? expressionKeyOf(e);
 }
 
 /** Returns the `v` in `v == nil` or `v == false`, and likewise for `~=`. */
 function comparedWith(e: Expression, kind: 'nil' | 'false'): string | undefined {
   if (e.kind !== 'binary' || (e.operator !== '==' && e.operator !== '~=')) return undefined;
-  if (e.right.kind === kind) return keyOf(e.left);
-  return e.left.kind === kind ? keyOf(e.right) : undefined;
+  if (e.right.kind === kind) return expressionKeyOf(e.left);
+  return e.left.kind === kind ? expressionKeyOf(e.right) : undefined;
 }
 
 /** Returns a string that identifies a variable or a field access, for comparing expressions. */
-function keyOf(e: Expression | undefined): string | undefined {
+function expressionKeyOf(e: Expression | undefined): string | undefined {
   if (e?.kind === 'name') return e.name;
   if (e?.kind !== 'index') return undefined;
-  const object = keyOf(e.object);
+  const object = expressionKeyOf(e.object);
   const { key } = e;
-  const field = key.kind === 'string' || key.kind === 'number' ? `${key.kind} ${key.value}` : keyOf(key);
+  const field =
+    key.kind === 'string' || key.kind === 'number' ? `${key.kind} ${key.value}` : expressionKeyOf(key);
   return object === undefined || field === undefined ? undefined : `${object}[${field}]`;
 }

@@ -5,50 +5,50 @@
 
 import { checkAlwaysTrue } from '../rule/always-true.ts';
 import { reportEmptyObject } from '../rule/empty-object.ts';
-import { checkCaughtList, reportFlatList } from '../rule/flat-list.ts';
+import { checkPcallArrayField, reportFlatList } from '../rule/flat-list.ts';
 import { MissingKeyTracker } from '../rule/missing-key.ts';
 import { isNilForFalse } from '../rule/never-equal.ts';
 import { reportPositionZero } from '../rule/position-zero.ts';
 import { checkTooNewFunction } from '../rule/too-new.ts';
-import { checkAttempt, reportLibraryMethod } from '../rule/type-error.ts';
+import { checkOperandType, reportLibraryMethod } from '../rule/type-error.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
 import { GrowingArrays } from '../rule/unpack-limit.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
-import { constantInitializer, isDecoded } from '../syntax/json.ts';
+import { constantInitializer, isJsonDecodeCall } from '../syntax/json.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import {
+  type BinaryOperation,
   type Call,
   type Expression,
   type FunctionBody,
   type Index,
-  type Method,
+  type MethodCall,
   type Name,
-  type Operation,
   startOf,
   type TableConstructor,
   type Variable,
 } from '../syntax/tree.ts';
 import {
   elementAt,
+  inferResult,
   type LocatedArguments,
   memberOf,
-  OPEN_RESULT,
-  resultOf,
   sourceOf,
+  UNKNOWN_MULTI_RESULT,
 } from '../value/builtin.ts';
-import type { Environment, Frame, Settings } from '../value/frame.ts';
+import type { AnalysisSettings, Environment, Frame } from '../value/frame.ts';
 import {
   BOOLEAN,
   constant,
-  type Definition,
   FALSY,
-  FORM,
+  type FunctionSummary,
   firstValue,
   NIL,
   NUMBER,
   narrow,
   ofType,
   REPLY_FIELDS,
+  REPLY_FORM,
   rejectedTypes,
   SOURCE,
   STRING,
@@ -66,13 +66,13 @@ import { GlobalNames } from './global-name.ts';
 import { checkOperation } from './operation.ts';
 
 export class ExpressionAnalyzer {
-  readonly #settings: Settings;
-  readonly #names: GlobalNames;
-  readonly #define: (body: FunctionBody) => Definition;
+  readonly #settings: AnalysisSettings;
+  readonly #globalNames: GlobalNames;
+  readonly #analyzeFunction: (body: FunctionBody) => FunctionSummary;
   /** The inferred values of the items in table constructors, for checking the script's reply. */
   readonly values = new Map<Expression, Value>();
   /** Comparisons that always have the same result. */
-  readonly settled = new Set<Expression>();
+  readonly constantComparisons = new Set<Expression>();
   /**
    * Tests that would be reported on their own, but whose missing case is covered by the rest of the condition. An
    * example is `v == nil` in `v == nil or v == false`.
@@ -81,34 +81,34 @@ export class ExpressionAnalyzer {
   /** Comparisons of a value with nil or false, where the same condition also uses that value elsewhere. */
   readonly #guards = new Set<Expression>();
   /** Arrays whose length the script has checked. */
-  #lengthChecked = new Set<Variable>();
+  #lengthCheckedArrays = new Set<Variable>();
   /** Tracks which Redis keys the script knows to exist. */
   readonly missingKeys: MissingKeyTracker;
-  readonly arrays = new GrowingArrays();
+  readonly growingArrays = new GrowingArrays();
   environment: Environment = new Map();
   /**
    * Local functions that are never reassigned. They are kept out of `environment`, because that map is copied on every
    * change and large scripts have dozens of functions.
    */
-  functions = new Map<Variable, Value>();
+  localFunctions = new Map<Variable, Value>();
   frame: Frame;
 
   /** The `define` callback analyses the body of each function expression. */
-  constructor(settings: Settings, frame: Frame, define: (body: FunctionBody) => Definition) {
+  constructor(settings: AnalysisSettings, frame: Frame, define: (body: FunctionBody) => FunctionSummary) {
     this.#settings = settings;
-    this.#names = new GlobalNames(settings);
-    this.#define = define;
+    this.#globalNames = new GlobalNames(settings);
+    this.#analyzeFunction = define;
     this.missingKeys = new MissingKeyTracker(settings.report);
     this.frame = frame;
   }
 
-  get names(): GlobalNames {
-    return this.#names;
+  get globalNames(): GlobalNames {
+    return this.#globalNames;
   }
 
   evaluate(e: Expression): Value {
-    const object = e.kind === 'index' ? this.#objectOf(e) : undefined;
-    const value = e.kind === 'index' ? this.#index(e, object as Value) : this.#infer(e);
+    const object = e.kind === 'index' ? this.#evaluateObject(e) : undefined;
+    const value = e.kind === 'index' ? this.#evaluateIndex(e, object as Value) : this.#infer(e);
     return this.#settings.revise?.(e, value, object) ?? value;
   }
 
@@ -127,23 +127,23 @@ export class ExpressionAnalyzer {
           : constant(e.value);
       case 'varargs':
       case 'opaque':
-        return OPEN_RESULT;
+        return UNKNOWN_MULTI_RESULT;
       case 'function':
-        return ofType(TYPE.function, { definition: this.#define(e.body) });
+        return ofType(TYPE.function, { definition: this.#analyzeFunction(e.body) });
       case 'name':
         return this.#markUsedAsTable(this.#lookUp(e));
       case 'group':
         return firstValue(this.evaluate(e.inner));
       case 'call':
-        return this.#call(e);
+        return this.#evaluateCall(e);
       case 'method':
-        return this.#method(e);
+        return this.#evaluateMethodCall(e);
       case 'unary':
-        return this.#unary(e);
+        return this.#evaluateUnary(e);
       case 'binary':
-        return this.#binary(e);
+        return this.#evaluateBinary(e);
       case 'table':
-        return this.#table(e);
+        return this.#evaluateTable(e);
     }
   }
 
@@ -151,56 +151,56 @@ export class ExpressionAnalyzer {
   list(expressions: readonly Expression[]): LocatedArguments {
     let mayUnpackNothing: number | undefined;
     const values: Value[] = [];
-    const places: number[] = [];
-    let isOpen = false;
+    const offsets: number[] = [];
+    let mayHaveMore = false;
     expressions.forEach((each, i) => {
       const all = this.evaluate(each);
-      const { rest } = all;
+      const { extraResults } = all;
       const value = firstValue(all);
       mayUnpackNothing = value.mayUnpackNothing === true ? startOf(each) : undefined;
       const isLast = i === expressions.length - 1;
-      const others = isLast && rest !== undefined ? rest : [];
-      isOpen = others === 'unknown';
+      const others = isLast && extraResults !== undefined ? extraResults : [];
+      mayHaveMore = others === 'unknown';
       // If nothing is known about the last expression, it may yield no value at all, so don't add a value for it.
-      const isSomething = value.types !== UNKNOWN.types || value.elements !== undefined || value.isMade;
-      if (!isOpen || isSomething === true) values.push(value);
+      const isSomething = value.types !== UNKNOWN.types || value.elements !== undefined || value.isComputed;
+      if (!mayHaveMore || isSomething === true) values.push(value);
       if (others !== 'unknown') values.push(...others);
-      while (places.length < values.length) places.push(startOf(each));
+      while (offsets.length < values.length) offsets.push(startOf(each));
     });
-    return { values, places, isOpen, mayUnpackNothing };
+    return { values, offsets, mayHaveMore, mayUnpackNothing };
   }
 
   #lookUp(e: Name): Value {
     const { variable, name, at } = e;
-    if (variable === undefined) return this.#names.find(name, e, this.frame.globals);
-    const value = this.arrays.annotate(variable, this.#valueOf(variable));
+    if (variable === undefined) return this.#globalNames.find(name, e, this.frame.globals);
+    const value = this.growingArrays.annotate(variable, this.#valueOf(variable));
     this.#settings.onVariable?.(at, value);
     return value;
   }
 
   #valueOf(variable: Variable): Value {
-    return this.functions.get(variable) ?? this.environment.get(variable) ?? UNKNOWN;
+    return this.localFunctions.get(variable) ?? this.environment.get(variable) ?? UNKNOWN;
   }
 
   /**
    * If an array's length depends on a command whose reply can be arbitrarily long, returns the name of that command.
    * Otherwise returns undefined.
    */
-  growthOf({ variable }: Name): string | undefined {
-    return variable && this.arrays.annotate(variable, this.#valueOf(variable)).growsWith;
+  unboundedCommandOf({ variable }: Name): string | undefined {
+    return variable && this.growingArrays.annotate(variable, this.#valueOf(variable)).growsWith;
   }
 
   /** Notes that KEYS or ARGV is used as a whole table, so any of its elements may be used. */
   #markUsedAsTable(value: Value): Value {
-    if (value.table?.kind === 'words') value.table.usage.isOpen = true;
+    if (value.table?.kind === 'words') value.table.usage.isUsedDynamically = true;
     return value;
   }
 
-  #objectOf({ object }: Index): Value {
+  #evaluateObject({ object }: Index): Value {
     return object.kind === 'name' ? this.#lookUp(object) : this.evaluate(object);
   }
 
-  #index(e: Index, object: Value): Value {
+  #evaluateIndex(e: Index, object: Value): Value {
     const key = this.evaluate(e.key);
     if (key.constant === 1) this.#markLengthChecked(e.object);
     const { report } = this.#settings;
@@ -208,39 +208,41 @@ export class ExpressionAnalyzer {
     if (wrong !== 0) {
       if (object.name !== undefined && wrong === TYPE.nil)
         reportUnknownFunction(object.name, e.object, this.#settings);
-      else checkAttempt('index', { types: wrong, at: e.at }, report);
+      else checkOperandType('index', { types: wrong, at: e.at }, report);
       return UNKNOWN;
     }
     if ((object.likely & TYPE.false) !== 0 && (object.types & TYPE.table) !== 0)
-      this.missingKeys.use(object, e.at);
+      this.missingKeys.checkUse(object, e.at);
     const { table } = object;
     if (table?.kind === 'library')
-      return typeof key.constant === 'string' ? this.#names.member(table, key.constant, e) : UNKNOWN;
+      return typeof key.constant === 'string'
+        ? this.#globalNames.findMember(table, key.constant, e)
+        : UNKNOWN;
     if (table?.kind === 'status') return key.constant === 'ok' ? STRING : UNKNOWN;
     if (table === undefined) {
-      checkCaughtList(object, key, e.at, report);
+      checkPcallArrayField(object, key, e.at, report);
       return memberOf(object);
     }
-    return this.#element(e, object, key);
+    return this.#evaluateElement(e, object, key);
   }
 
   /** Evaluates an element of KEYS, ARGV or an array reply. */
-  #element(e: Index, list: Value, { constant: position, types }: Value): Value {
+  #evaluateElement(e: Index, list: Value, { constant: position, types }: Value): Value {
     const { report } = this.#settings;
     const usage = list.table?.kind === 'words' ? list.table.usage : undefined;
     const shown = usage?.name ?? 'this reply';
     if (typeof position === 'number') {
       if (position < 1) reportPositionZero(shown, e, report);
-      else if (usage?.positions.has(position) === false) usage.positions.set(position, e.at);
+      else if (usage?.firstUseByIndex.has(position) === false) usage.firstUseByIndex.set(position, e.at);
       return position < 1 ? NIL : elementAt(list, position);
     }
-    if (usage !== undefined) usage.isOpen = true;
+    if (usage !== undefined) usage.isUsedDynamically = true;
     if (types !== TYPE.string || position === undefined) return elementAt(list);
     reportFlatList({ list: shown, field: position }, e.at, report);
     return NIL;
   }
 
-  #call(e: Call): Value {
+  #evaluateCall(e: Call): Value {
     const callee = this.evaluate(e.callee);
     // Passing `#list` as an argument doesn't prove that the array is non-empty, so don't record it as a length check.
     const hasLength = e.args.some((arg) => arg.kind === 'unary' && arg.operator === '#');
@@ -248,32 +250,32 @@ export class ExpressionAnalyzer {
     const wrong = rejectedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
     if (wrong !== 0) {
       if (callee.name !== undefined) reportUnknownFunction(callee.name, e.callee, this.#settings);
-      else checkAttempt('call', { types: wrong, at: e.at }, this.#settings.report);
+      else checkOperandType('call', { types: wrong, at: e.at }, this.#settings.report);
     }
     const { definition, name } = callee;
     checkTooNewFunction(name, e.at, this.#settings);
     if (definition !== undefined) {
-      this.#settings.portability?.pass(definition.body.parameters, args.values);
+      this.#settings.portability?.onHelperCall(definition.body.parameters, args.values);
       this.#settings.helpers?.addCall(definition.body, e, args);
-      return this.#callDefined(definition, e.at);
+      return this.#evaluateUserCall(definition, e.at);
     }
-    if (name === undefined) return OPEN_RESULT;
+    if (name === undefined) return UNKNOWN_MULTI_RESULT;
     if (name === 'next' || name === 'table.getn') this.#markLengthChecked(e.args[0]);
-    if (name === 'table.insert') this.arrays.add(e.args[0]);
-    if (name === 'cjson.encode') this.#checkEncoded(e.args[0], args.values[0]);
-    this.missingKeys.pass(name, e, args.values);
+    if (name === 'table.insert') this.growingArrays.recordAppend(e.args[0]);
+    if (name === 'cjson.encode') this.#checkJsonEncoded(e.args[0], args.values[0]);
+    this.missingKeys.checkBuiltinArguments(name, e, args.values);
     const result =
       checkBuiltinCall(name, args, e, { settings: this.#settings, frame: this.frame }) ??
-      resultOf(name, args);
+      inferResult(name, args);
     return name === 'unpack' && this.#mayBeEmpty(e.args, args.values[0])
       ? withFacts(result, { mayUnpackNothing: true })
       : result;
   }
 
   /** Reports array replies that may be empty, also inside a table, because cjson encodes them as `{}`. */
-  #checkEncoded(e: Expression | undefined, value: Value | undefined): void {
+  #checkJsonEncoded(e: Expression | undefined, value: Value | undefined): void {
     if (e?.kind === 'table')
-      for (const item of e.items) this.#checkEncoded(item.value, this.values.get(item.value));
+      for (const item of e.items) this.#checkJsonEncoded(item.value, this.values.get(item.value));
     else if (e !== undefined && value?.table !== undefined && this.#mayBeEmpty([e], value))
       reportEmptyObject(startOf(e), this.#settings.report);
   }
@@ -281,14 +283,17 @@ export class ExpressionAnalyzer {
   /** Whether an array reply or a decoded JSON array may be empty here, because the script hasn't checked its length. */
   #mayBeEmpty([list, second]: readonly Expression[], value: Value = UNKNOWN): boolean {
     const { table } = value;
-    const isOpen = table?.kind === 'list' ? table.length !== 'given' : isDecoded(constantInitializer(list));
-    if (second !== undefined || !isOpen || this.missingKeys.isCounted(value)) return false;
-    return list?.kind !== 'name' || list.variable === undefined || !this.#lengthChecked.has(list.variable);
+    const isOpen =
+      table?.kind === 'list' ? table.length !== 'given' : isJsonDecodeCall(constantInitializer(list));
+    if (second !== undefined || !isOpen || this.missingKeys.isSizeChecked(value)) return false;
+    return (
+      list?.kind !== 'name' || list.variable === undefined || !this.#lengthCheckedArrays.has(list.variable)
+    );
   }
 
   /** Records that the script checks an array's length or its first element. */
   #markLengthChecked(list: Expression | undefined): void {
-    if (list?.kind === 'name' && list.variable !== undefined) this.#lengthChecked.add(list.variable);
+    if (list?.kind === 'name' && list.variable !== undefined) this.#lengthCheckedArrays.add(list.variable);
   }
 
   /**
@@ -296,64 +301,64 @@ export class ExpressionAnalyzer {
    * nothing: after `for i = 1, #list do … end`, for example, the array may still be empty.
    */
   withoutLengthChecks<Result>(part: () => Result): Result {
-    const before = new Set(this.#lengthChecked);
+    const before = new Set(this.#lengthCheckedArrays);
     const result = part();
-    this.#lengthChecked = before;
+    this.#lengthCheckedArrays = before;
     return result;
   }
 
-  #callDefined({ returns, writes }: Definition, at: number): Value {
-    if (writes !== undefined) {
-      this.frame.writes ??= writes;
+  #evaluateUserCall({ returnValue, firstWriteCommand }: FunctionSummary, at: number): Value {
+    if (firstWriteCommand !== undefined) {
+      this.frame.firstWriteCommand ??= firstWriteCommand;
       if (this.frame.isReadonly)
-        reportWriteInReadonly(`this function calls ${writes}`, at, this.#settings.report);
+        reportWriteInReadonly(`this function calls ${firstWriteCommand}`, at, this.#settings.report);
     }
-    return returns;
+    return returnValue;
   }
 
   /** Evaluates `object:name(…)`. Only string methods are known; methods of the script's own objects are not checked. */
-  #method(e: Method): Value {
+  #evaluateMethodCall(e: MethodCall): Value {
     const object = this.evaluate(e.object);
-    const { values, isOpen } = this.list(e.args);
+    const { values, mayHaveMore } = this.list(e.args);
     if (object.table?.kind === 'library') reportLibraryMethod(object.table.name, e, this.#settings.report);
-    if (object.likely !== TYPE.string) return OPEN_RESULT;
-    const strings = this.#names.stringLibrary;
-    const method = this.#names.member(strings, e.name, e);
+    if (object.likely !== TYPE.string) return UNKNOWN_MULTI_RESULT;
+    const strings = this.#globalNames.stringLibrary;
+    const method = this.#globalNames.findMember(strings, e.name, e);
     if (method.types === TYPE.nil) reportUnknownFunction(`string.${e.name}`, e, this.#settings);
-    return resultOf(`string.${e.name}`, { values: [object, ...values], isOpen });
+    return inferResult(`string.${e.name}`, { values: [object, ...values], mayHaveMore });
   }
 
-  #unary(e: Extract<Expression, { kind: 'unary' }>): Value {
-    if (e.operator === 'not') return this.branches(e).value;
+  #evaluateUnary(e: Extract<Expression, { kind: 'unary' }>): Value {
+    if (e.operator === 'not') return this.evaluateCondition(e).value;
     const value = this.evaluate(e.operand);
     if (e.operator === '#') this.#markLengthChecked(e.operand);
     const accepted = e.operator === '#' ? TYPE.string | TYPE.table : TYPE.string | TYPE.number;
     const wrong = rejectedTypes(value, accepted);
     const what = e.operator === '#' ? 'get length of' : 'perform arithmetic on';
-    checkAttempt(what, { types: wrong, at: e.at }, this.#settings.report);
+    checkOperandType(what, { types: wrong, at: e.at }, this.#settings.report);
     if (e.operator === '-' && typeof value.constant === 'number') return constant(-value.constant);
     return e.operator === '-' ? withFacts(NUMBER, { fraction: value.fraction }) : NUMBER;
   }
 
-  #binary(e: Operation): Value {
-    if (e.operator === 'and' || e.operator === 'or') return this.#shortCircuit(e);
+  #evaluateBinary(e: BinaryOperation): Value {
+    if (e.operator === 'and' || e.operator === 'or') return this.#evaluateShortCircuit(e);
     const left = firstValue(this.evaluate(e.left));
     const right = firstValue(this.evaluate(e.right));
-    if ((left.types & right.types) === 0) this.settled.add(e);
-    if (e.operator === '==' || e.operator === '~=') this.missingKeys.compare(e, left, right);
+    if ((left.types & right.types) === 0) this.constantComparisons.add(e);
+    if (e.operator === '==' || e.operator === '~=') this.missingKeys.recordComparison(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
-      for (const value of [left, right]) this.missingKeys.use(value, e.at);
+      for (const value of [left, right]) this.missingKeys.checkUse(value, e.at);
     if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addPlainUse(side);
-    else if (/[<>]/.test(e.operator)) this.arrays.compare(e);
+    else if (/[<>]/.test(e.operator)) this.growingArrays.recordComparison(e);
     if (this.#settings.revise !== undefined) this.environment = narrowAfterOperation(e, this.environment);
     // Comparing two numeric strings is fine if the script has checked their lengths, because digit strings of equal
     // length sort in numerical order.
     const areLengthsKnown = [e.left, e.right].every(
-      (side) => side.kind === 'name' && side.variable && this.#lengthChecked.has(side.variable),
+      (side) => side.kind === 'name' && side.variable && this.#lengthCheckedArrays.has(side.variable),
     );
     const isHarmless =
       this.#defensiveTests.has(e) ||
-      this.#isRedundant(e, left, right) ||
+      this.#isRedundantGuard(e, left, right) ||
       (areLengthsKnown && /[<>]/.test(e.operator));
     return checkOperation(e, left, right, isHarmless ? () => {} : this.#settings.report);
   }
@@ -362,26 +367,26 @@ export class ExpressionAnalyzer {
    * Whether a comparison with nil or false is only a redundant guard, which isn't worth reporting. Comparing with nil
    * when the value can be false doesn't count as redundant, because that is a real mistake.
    */
-  #isRedundant(e: Operation, left: Value, right: Value): boolean {
+  #isRedundantGuard(e: BinaryOperation, left: Value, right: Value): boolean {
     if (!this.#guards.has(e) && this.#settings.isFollowingCalls !== true) return false;
     const isNilCheck = [left, right].some(({ types }) => (types & ~FALSY) === 0);
     return isNilCheck && !isNilForFalse(left, right) && !isNilForFalse(right, left);
   }
 
-  #noteTests(e: Operation): void {
-    const { completed, guards } = classifyTests(e);
-    for (const test of completed) this.#defensiveTests.add(test);
+  #recordDefensiveTests(e: BinaryOperation): void {
+    const { defensiveTests, guards } = classifyTests(e);
+    for (const test of defensiveTests) this.#defensiveTests.add(test);
     for (const test of guards) this.#guards.add(test);
   }
 
   /**
    * Evaluates `and` and `or`, which short-circuit: the right side is only evaluated for some values of the left side.
    */
-  #shortCircuit(e: Operation): Value {
-    this.#noteTests(e);
+  #evaluateShortCircuit(e: BinaryOperation): Value {
+    this.#recordDefensiveTests(e);
     const before = this.environment;
     const isAnd = e.operator === 'and';
-    const { value, whenTrue, whenFalse } = this.branches(e.left, isAnd);
+    const { value, whenTrue, whenFalse } = this.evaluateCondition(e.left, isAnd);
     const next = isAnd ? whenTrue : whenFalse;
     const left = narrow(value, isAnd ? FALSY : ~FALSY);
     if (next === undefined) return left;
@@ -396,30 +401,30 @@ export class ExpressionAnalyzer {
    * Evaluates a condition, and returns the environment for each outcome. `isTest` means that the value controls a
    * branch, so a value that is always true is reported.
    */
-  branches(e: Expression, isTest = true, isNegated = false): Branches {
-    if (e.kind === 'group') return this.branches(e.inner, isTest);
+  evaluateCondition(e: Expression, isTest = true, isNegated = false): Branches {
+    if (e.kind === 'group') return this.evaluateCondition(e.inner, isTest);
     if (e.kind === 'unary' && e.operator === 'not') {
-      const { whenTrue, whenFalse } = this.branches(e.operand, true, true);
+      const { whenTrue, whenFalse } = this.evaluateCondition(e.operand, true, true);
       return { value: ofType(BOOLEAN), whenTrue: whenFalse, whenFalse: whenTrue };
     }
     if (e.kind === 'binary' && (e.operator === 'and' || e.operator === 'or'))
-      return this.#bothBranches(e, isTest);
+      return this.#evaluateLogicalCondition(e, isTest);
     const value = firstValue(this.evaluate(e));
-    if (isTest) this.missingKeys.look(value);
+    if (isTest) this.missingKeys.recordTest(value);
     if (isTest && !this.#defensiveTests.has(e))
       checkAlwaysTrue(value, { condition: e, isNegated }, this.#settings.report);
     return narrowByCondition(e, value, this.environment, (each) => this.#peek(each));
   }
 
-  #bothBranches(e: Operation, isTest: boolean): Branches {
-    this.#noteTests(e);
+  #evaluateLogicalCondition(e: BinaryOperation, isTest: boolean): Branches {
+    this.#recordDefensiveTests(e);
     const before = this.environment;
     const isAnd = e.operator === 'and';
-    const left = this.branches(e.left, isTest || isAnd);
+    const left = this.evaluateCondition(e.left, isTest || isAnd);
     const next = isAnd ? left.whenTrue : left.whenFalse;
     if (next === undefined) return left;
     this.environment = next;
-    const right = this.branches(e.right, isTest);
+    const right = this.evaluateCondition(e.right, isTest);
     this.environment = before;
     const value = union(narrow(left.value, isAnd ? FALSY : ~FALSY), right.value);
     return isAnd
@@ -444,13 +449,13 @@ export class ExpressionAnalyzer {
    */
   #replyFormOf({ items }: TableConstructor): number {
     const field = items.find(({ key }) => key?.kind === 'string' && REPLY_FIELDS.has(key.value));
-    if (field?.key?.kind !== 'string') return FORM.list;
+    if (field?.key?.kind !== 'string') return REPLY_FORM.list;
     const isText = this.values.get(field.value)?.types === TYPE.string;
-    const form = REPLY_FIELDS.get(field.key.value) ?? FORM.other;
-    return form === FORM.status && !isText ? FORM.other : form;
+    const form = REPLY_FIELDS.get(field.key.value) ?? REPLY_FORM.other;
+    return form === REPLY_FORM.status && !isText ? REPLY_FORM.other : form;
   }
 
-  #table(e: TableConstructor): Value {
+  #evaluateTable(e: TableConstructor): Value {
     let sources = 0;
     for (const { key, value } of e.items) {
       if (key !== undefined) this.evaluate(key);
@@ -458,6 +463,6 @@ export class ExpressionAnalyzer {
       sources |= sourceOf(item);
       this.values.set(value, item);
     }
-    return withFacts(TABLE, { sources: sources | SOURCE.unknown, form: this.#replyFormOf(e) });
+    return withFacts(TABLE, { sources: sources | SOURCE.unknown, replyForm: this.#replyFormOf(e) });
   }
 }

@@ -6,7 +6,7 @@
 import type { Report, RuleName } from '../diagnostic/rule.ts';
 import type { Call, Expression, FunctionBody, Variable } from '../syntax/tree.ts';
 import type { Arguments } from '../value/builtin.ts';
-import type { Environment, HelperCalls, Settings } from '../value/frame.ts';
+import type { AnalysisSettings, Environment, HelperCalls } from '../value/frame.ts';
 import { FALSY, NIL, SOURCE, TYPE, UNKNOWN, union, type Value, withFacts } from '../value/value.ts';
 import type { StatementAnalyzer } from './statement.ts';
 
@@ -14,7 +14,7 @@ import type { StatementAnalyzer } from './statement.ts';
  * The rules that run in the second pass, because they only depend on values. The other rules also need the order of
  * commands, which the second pass does not see.
  */
-const FOLLOWING_RULES: ReadonlySet<RuleName> = new Set([
+const SECOND_PASS_RULES: ReadonlySet<RuleName> = new Set([
   'type-error',
   'never-equal',
   'string-order',
@@ -47,9 +47,9 @@ export class CallFollower implements HelperCalls {
   }
 
   /** Runs the second pass. `first` is the analyzer that ran the first pass, with the same `settings`. */
-  follow(first: StatementAnalyzer, settings: Settings): void {
+  runSecondPass(first: StatementAnalyzer, settings: AnalysisSettings): void {
     const report: Report = (rule, ...rest) => {
-      if (FOLLOWING_RULES.has(rule)) settings.report(rule, ...rest);
+      if (SECOND_PASS_RULES.has(rule)) settings.report(rule, ...rest);
     };
     const second = { ...settings, report, portability: undefined, isFollowingCalls: true };
     for (const body of [...this.#functions.keys()].reverse()) {
@@ -57,9 +57,9 @@ export class CallFollower implements HelperCalls {
       const environment = this.#functions.get(body) as Environment;
       const matters = (value: Value, i: number): boolean => {
         const parameter = body.parameters[i] as Variable;
-        return isInformative(value, this.#plainUses.get(parameter)?.size === parameter.reads);
+        return isInformative(value, this.#plainUses.get(parameter)?.size === parameter.readCount);
       };
-      if (parameters.some(matters)) first.revisit({ body, environment, parameters }, second);
+      if (parameters.some(matters)) first.reanalyzeFunction({ body, environment, parameters }, second);
     }
   }
 
@@ -69,10 +69,10 @@ export class CallFollower implements HelperCalls {
     const passed = [...calls.values()];
     // If a function is also stored, passed on or called recursively, it has callers that this analysis hasn't seen.
     const isEscaping = [...calls.keys()].some(
-      ({ callee }) => callee.kind !== 'name' || callee.variable?.reads !== calls.size,
+      ({ callee }) => callee.kind !== 'name' || callee.variable?.readCount !== calls.size,
     );
     return body.parameters.map((_, i) => {
-      const values = passed.map(({ values, isOpen }) => values[i] ?? (isOpen ? UNKNOWN : NIL));
+      const values = passed.map(({ values, mayHaveMore }) => values[i] ?? (mayHaveMore ? UNKNOWN : NIL));
       return joinArguments(isEscaping ? [...values, UNKNOWN] : values);
     });
   }
@@ -90,7 +90,7 @@ function joinArguments(values: readonly Value[]): Value {
   const isOneType = types === TYPE.string || types === TYPE.number || types === TYPE.table;
   if (!isOneType || values.every(({ constant }) => constant !== undefined))
     return withFacts(UNKNOWN, { growsWith, json });
-  return withFacts(all, { likely: all.likely & ~TYPE.nil, repliedAt: undefined });
+  return withFacts(all, { likely: all.likely & ~TYPE.nil, commandOffset: undefined });
 }
 
 /**

@@ -6,7 +6,7 @@ import { reportUnknownGlobal } from '../rule/unknown-global.ts';
 import { memberOf } from '../sandbox/globals.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { Expression } from '../syntax/tree.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 import {
   type ArgumentUsage,
   ofType,
@@ -20,11 +20,11 @@ import {
 type LibraryFacts = Extract<TableFacts, { kind: 'library' }>;
 
 export class GlobalNames {
-  readonly #settings: Settings;
-  readonly keys = usage('keys', 'KEYS');
-  readonly args = usage('args', 'ARGV');
+  readonly #settings: AnalysisSettings;
+  readonly keys = createUsage('keys', 'KEYS');
+  readonly args = createUsage('args', 'ARGV');
 
-  constructor(settings: Settings) {
+  constructor(settings: AnalysisSettings) {
     this.#settings = settings;
   }
 
@@ -33,8 +33,8 @@ export class GlobalNames {
   }
 
   find(name: string, written: Expression, globals: LuaTable): Value {
-    const { declared, assigned, isLibrary, target } = this.#settings;
-    if (declared.has(name) || name.includes(PLACEHOLDER_NAME)) return UNKNOWN;
+    const { declaredGlobals, assignedGlobals, isLibrary, target } = this.#settings;
+    if (declaredGlobals.has(name) || name.includes(PLACEHOLDER_NAME)) return UNKNOWN;
     if (!isLibrary && name === 'KEYS') return argumentTableValue(this.keys);
     if (!isLibrary && name === 'ARGV') return argumentTableValue(this.args);
     if (name === 'os' && target?.hasClock === true) return UNKNOWN;
@@ -44,7 +44,7 @@ export class GlobalNames {
       '',
     );
     if (known !== undefined) return known;
-    if (!assigned.has(name)) reportUnknownGlobal({ name, written }, globals, this.#settings);
+    if (!assignedGlobals.has(name)) reportUnknownGlobal({ name, written }, globals, this.#settings);
     return UNKNOWN;
   }
 
@@ -52,7 +52,7 @@ export class GlobalNames {
    * Looks up a member of a library table, such as `string.format`. If the member doesn't exist, it is either reported
    * here as unknown, or returned as a nil value that remembers the member's name.
    */
-  member({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
+  findMember({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
     if (owner === '_G') return this.find(name, written, members);
     const known = memberOf(members, name, owner);
     if (known !== undefined) return known;
@@ -62,8 +62,8 @@ export class GlobalNames {
 }
 
 /** Creates an empty usage record for KEYS or ARGV. */
-export function usage(source: ArgumentUsage['source'], name: string): ArgumentUsage {
-  return { source, name, positions: new Map(), isOpen: false };
+export function createUsage(source: ArgumentUsage['source'], name: string): ArgumentUsage {
+  return { source, name, firstUseByIndex: new Map(), isUsedDynamically: false };
 }
 
 export function argumentTableValue(words: ArgumentUsage): Value {

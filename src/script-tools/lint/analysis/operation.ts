@@ -6,10 +6,10 @@ import type { Report } from '../diagnostic/rule.ts';
 import { checkLostDigits } from '../rule/lost-digits.ts';
 import { checkNeverEqual } from '../rule/never-equal.ts';
 import { checkStringOrder } from '../rule/string-order.ts';
-import { checkAttempt, reportNotNumeric } from '../rule/type-error.ts';
+import { checkOperandType, reportNotNumeric } from '../rule/type-error.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { requestIn, textOf } from '../syntax/request.ts';
-import type { Binary, Expression, Operation } from '../syntax/tree.ts';
+import type { BinaryOperation, BinaryOperator, Expression } from '../syntax/tree.ts';
 import { sourceOf } from '../value/builtin.ts';
 import {
   BOOLEAN,
@@ -28,7 +28,7 @@ import {
 const INVALID_OPERAND_TYPES = TYPE.true | TYPE.function | TYPE.table;
 /** Concatenated constants longer than this are not folded. */
 const MAX_FOLDED_LENGTH = 1000;
-const FOLDS: Partial<Record<Binary, (a: number, b: number) => number>> = {
+const FOLD_BY_OPERATOR: Partial<Record<BinaryOperator, (a: number, b: number) => number>> = {
   '+': FOLD.add,
   '-': FOLD.subtract,
   '*': FOLD.multiply,
@@ -38,7 +38,7 @@ const FOLDS: Partial<Record<Binary, (a: number, b: number) => number>> = {
 };
 
 /** Checks a binary operation other than `and` and `or`, and returns its result. */
-export function checkOperation(e: Operation, left: Value, right: Value, report: Report): Value {
+export function checkOperation(e: BinaryOperation, left: Value, right: Value, report: Report): Value {
   switch (e.operator) {
     case '==':
     case '~=':
@@ -51,15 +51,15 @@ export function checkOperation(e: Operation, left: Value, right: Value, report: 
       checkStringOrder(e, left, right, report);
       return ofType(BOOLEAN);
     case '..':
-      return concatenate(e, left, right, report);
+      return checkConcatenation(e, left, right, report);
     default:
-      return calculate(e, left, right, report);
+      return checkArithmetic(e, left, right, report);
   }
 }
 
-function concatenate(e: Operation, left: Value, right: Value, report: Report): Value {
+function checkConcatenation(e: BinaryOperation, left: Value, right: Value, report: Report): Value {
   for (const value of [left, right])
-    checkAttempt(
+    checkOperandType(
       'concatenate',
       { types: rejectedTypes(value, TYPE.string | TYPE.number, INVALID_OPERAND_TYPES), at: e.at },
       report,
@@ -69,25 +69,25 @@ function concatenate(e: Operation, left: Value, right: Value, report: Report): V
   const isShort = typeof left.constant === 'string' && typeof right.constant === 'string';
   const text = isShort ? `${left.constant}${right.constant}` : undefined;
   if (text === undefined || text.length > MAX_FOLDED_LENGTH)
-    return withFacts(STRING, { sources, isMade: true });
+    return withFacts(STRING, { sources, isComputed: true });
   return withFacts(constant(text), { sources });
 }
 
 /** Estimates the magnitude of the result. */
-function estimateMagnitude(operator: Binary, left: Value, right: Value): number | undefined {
+function estimateMagnitude(operator: BinaryOperator, left: Value, right: Value): number | undefined {
   if (operator === '+') return Math.max(left.size ?? 0, right.size ?? 0);
   if (left.size === undefined || right.size === undefined) return undefined;
-  return FOLDS[operator]?.(left.size, right.size);
+  return FOLD_BY_OPERATOR[operator]?.(left.size, right.size);
 }
 
-function calculate(e: Operation, left: Value, right: Value, report: Report): Value {
+function checkArithmetic(e: BinaryOperation, left: Value, right: Value, report: Report): Value {
   for (const value of [left, right]) {
     const wrong = rejectedTypes(value, TYPE.number | TYPE.string, INVALID_OPERAND_TYPES);
-    checkAttempt('perform arithmetic on', { types: wrong, at: e.at }, report);
+    checkOperandType('perform arithmetic on', { types: wrong, at: e.at }, report);
     if (typeof value.constant === 'string' && toNumber(value.constant) === undefined)
       reportNotNumeric(value.constant, e.at, report);
   }
-  const fold = FOLDS[e.operator];
+  const fold = FOLD_BY_OPERATOR[e.operator];
   if (typeof left.constant === 'number' && typeof right.constant === 'number' && fold !== undefined)
     return constant(fold(left.constant, right.constant));
   let fraction = fractionOf([left, right]);

@@ -19,8 +19,8 @@ import { checkWholeCollection } from '../rule/whole-collection.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
 import { UNKNOWN_ARGUMENT } from '../syntax/argument-role.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
-import type { ServiceCheck } from '../value/frame.ts';
-import { replyOf, scanReplyOf } from '../value/reply.ts';
+import type { PortabilityHooks } from '../value/frame.ts';
+import { inferReply, scanReplyOf } from '../value/reply.ts';
 import { TYPE, typeName, UNKNOWN, type Value } from '../value/value.ts';
 
 export interface CommandContext {
@@ -31,7 +31,7 @@ export interface CommandContext {
   /**
    * The portability checks. Undefined unless `--target` names a service or another kind of server, such as Dragonfly.
    */
-  readonly portability?: ServiceCheck | undefined;
+  readonly portability?: PortabilityHooks | undefined;
   readonly validRequests?: Set<string> | undefined;
   /** The command is called with `redis.pcall`. */
   readonly isCaught?: boolean;
@@ -65,7 +65,7 @@ export function checkRequest(request: CallArguments, at: number, context: Comman
     if (context.portability === undefined) checkUndeclaredKeys(keys, context.report);
     else context.portability.command(command, request, keys, context.isCaught === true);
   }
-  const reply = scanReplyOf(fullName) ?? replyOf(command, request);
+  const reply = scanReplyOf(fullName) ?? inferReply(command, request);
   checkWholeCollection(reply, request, context.report);
   return reply;
 }
@@ -98,10 +98,10 @@ function findCommand(request: CallArguments, context: CommandContext): Command |
   return command;
 }
 
-function keysIn({ keys }: Command, { words, isOpen }: CallArguments): readonly CallArgument[] {
+function keysIn({ keys }: Command, { words, mayHaveMore }: CallArguments): readonly CallArgument[] {
   if (keys === undefined) return [];
   const isSplit = keys.some(({ find }) => find.kind === 'range' && find.limit > 1);
-  if (isOpen && isSplit) return [];
+  if (mayHaveMore && isSplit) return [];
   const argv = words.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
   return (keyPositions(keys, argv) ?? [])
     .map((position) => words[position])

@@ -22,18 +22,18 @@ import type {
   Variable,
 } from '../syntax/tree.ts';
 import { walk } from '../syntax/walk.ts';
-import type { Environment, Frame, Helper, Settings } from '../value/frame.ts';
+import type { AnalysisSettings, Environment, Frame, HelperFunction } from '../value/frame.ts';
 import {
   type ArgumentUsage,
-  type Definition,
+  type FunctionSummary,
   firstValue,
-  formOf,
   fractionOf,
-  isMade,
+  isComputed,
   NIL,
   NUMBER,
   ofType,
   REPLY_FIELDS,
+  replyFormOf,
   TABLE,
   TYPE,
   UNKNOWN,
@@ -43,7 +43,7 @@ import {
 } from '../value/value.ts';
 import { joinEnvironments } from './condition.ts';
 import { ExpressionAnalyzer } from './expression.ts';
-import { argumentTableValue, usage } from './global-name.ts';
+import { argumentTableValue, createUsage } from './global-name.ts';
 
 interface LoopValues {
   readonly values: readonly Value[];
@@ -62,7 +62,7 @@ function hasBreak(block: Block): boolean {
 }
 
 export class StatementAnalyzer {
-  readonly #settings: Settings;
+  readonly #settings: AnalysisSettings;
   readonly #expressions: ExpressionAnalyzer;
   /**
    * The enclosing loops, innermost last. Each records whether it contains a `break`, and whether it contains a `return`
@@ -74,41 +74,43 @@ export class StatementAnalyzer {
    */
   readonly usages: ArgumentUsage[];
 
-  constructor(settings: Settings, main: Frame) {
+  constructor(settings: AnalysisSettings, main: Frame) {
     this.#settings = settings;
-    this.#expressions = new ExpressionAnalyzer(settings, main, (body) => this.#define(body, undefined));
-    this.usages = [this.#expressions.names.keys, this.#expressions.names.args];
+    this.#expressions = new ExpressionAnalyzer(settings, main, (body) =>
+      this.#analyzeFunction(body, undefined),
+    );
+    this.usages = [this.#expressions.globalNames.keys, this.#expressions.globalNames.args];
   }
 
   /** Analyses a function of this script again, with known parameters. */
-  revisit({ body, environment, parameters }: Helper, settings: Settings): void {
+  reanalyzeFunction({ body, environment, parameters }: HelperFunction, settings: AnalysisSettings): void {
     const frame = {
       globals: settings.globals,
-      isReply: false,
+      returnsReply: false,
       isReadonly: false,
-      returns: undefined,
-      writes: undefined,
+      returnValue: undefined,
+      firstWriteCommand: undefined,
     };
     const second = new StatementAnalyzer(settings, frame);
-    second.#expressions.functions = this.#expressions.functions;
+    second.#expressions.localFunctions = this.#expressions.localFunctions;
     second.#expressions.environment = environment;
-    second.#setAll(body.parameters, parameters);
-    second.block(body.block);
+    second.#setVariables(body.parameters, parameters);
+    second.analyzeBlock(body.block);
   }
 
   /** Analyses a block, then drops its local variables. Returns whether the code after the block is reachable. */
-  block(block: Block): boolean {
+  analyzeBlock(block: Block): boolean {
     const before = this.#expressions.environment;
-    const isOpen = this.#expressions.missingKeys.within(() => this.#statements(block));
+    const isOpen = this.#expressions.missingKeys.inBlock(() => this.#analyzeStatements(block));
     const after = this.#expressions.environment;
     if (after.size > before.size)
       this.#expressions.environment = new Map([...after].filter(([variable]) => before.has(variable)));
     return isOpen;
   }
 
-  #statements({ statements }: Block): boolean {
+  #analyzeStatements({ statements }: Block): boolean {
     for (const [i, statement] of statements.entries()) {
-      if (this.#statement(statement)) continue;
+      if (this.#analyzeStatement(statement)) continue;
       const next = statements[i + 1];
       if (next !== undefined) reportUnreachable(next.at, this.#settings.report);
       return false;
@@ -116,69 +118,69 @@ export class StatementAnalyzer {
     return true;
   }
 
-  #statement(statement: Statement): boolean {
+  #analyzeStatement(statement: Statement): boolean {
     switch (statement.kind) {
       case 'local':
-        return this.#local(statement);
+        return this.#analyzeLocal(statement);
       case 'function':
-        return this.#localFunction(statement.variable, statement.body);
+        return this.#analyzeLocalFunction(statement.variable, statement.body);
       case 'assignment':
-        return this.#assign(statement);
+        return this.#analyzeAssignment(statement);
       case 'call':
-        return this.#callStatement(statement.call);
+        return this.#analyzeCallStatement(statement.call);
       case 'do':
-        return this.block(statement.block);
+        return this.analyzeBlock(statement.block);
       case 'if':
-        return this.#if(statement);
+        return this.#analyzeIf(statement);
       case 'return':
-        return this.#return(statement.values);
+        return this.#analyzeReturn(statement.values);
       case 'break': {
         const loop = this.#loops.at(-1);
         if (loop !== undefined) loop.hasBreak = true;
         return false;
       }
       case 'numbers':
-        return this.#expressions.withoutLengthChecks(() => this.#loop(statement));
+        return this.#expressions.withoutLengthChecks(() => this.#analyzeLoop(statement));
       default:
-        return this.#loop(statement);
+        return this.#analyzeLoop(statement);
     }
   }
 
-  #set(variable: Variable, value: Value, at = variable.at): void {
-    const known = variable.isChangedInside ? UNKNOWN : firstValue(value);
+  #setVariable(variable: Variable, value: Value, at = variable.at): void {
+    const known = variable.isAssignedInClosure ? UNKNOWN : firstValue(value);
     this.#settings.onVariable?.(at, known);
     const expressions = this.#expressions;
-    if (known.types === TYPE.function && variable.assignments.length === 0)
-      expressions.functions.set(variable, known);
+    if (known.types === TYPE.function && variable.assignmentOffsets.length === 0)
+      expressions.localFunctions.set(variable, known);
     else expressions.environment = new Map(expressions.environment).set(variable, known);
   }
 
-  #setAll(variables: readonly Variable[], values: readonly Value[]): void {
-    for (const [i, variable] of variables.entries()) this.#set(variable, values[i] ?? UNKNOWN);
+  #setVariables(variables: readonly Variable[], values: readonly Value[]): void {
+    for (const [i, variable] of variables.entries()) this.#setVariable(variable, values[i] ?? UNKNOWN);
   }
 
   /**
    * Evaluates the right side of an assignment, giving one value per target. Missing values are nil, or unknown if the
    * last expression may yield more values.
    */
-  #spread(expressions: readonly Expression[], targets: readonly unknown[]): readonly Value[] {
-    const { values, isOpen } = this.#expressions.list(expressions);
-    return targets.map((_, i) => values[i] ?? (isOpen ? UNKNOWN : NIL));
+  #evaluateAssignedValues(expressions: readonly Expression[], targets: readonly unknown[]): readonly Value[] {
+    const { values, mayHaveMore } = this.#expressions.list(expressions);
+    return targets.map((_, i) => values[i] ?? (mayHaveMore ? UNKNOWN : NIL));
   }
 
-  #local({ variables, values }: Local): boolean {
-    this.#setAll(variables, this.#spread(values, variables));
+  #analyzeLocal({ variables, values }: Local): boolean {
+    this.#setVariables(variables, this.#evaluateAssignedValues(values, variables));
     return true;
   }
 
-  #localFunction(variable: Variable, body: FunctionBody): boolean {
-    this.#set(variable, ofType(TYPE.function));
-    this.#set(variable, ofType(TYPE.function, { definition: this.#define(body, variable) }));
+  #analyzeLocalFunction(variable: Variable, body: FunctionBody): boolean {
+    this.#setVariable(variable, ofType(TYPE.function));
+    this.#setVariable(variable, ofType(TYPE.function, { definition: this.#analyzeFunction(body, variable) }));
     return true;
   }
 
-  #assign({ targets, values }: Assignment): boolean {
-    const spread = this.#spread(values, targets);
+  #analyzeAssignment({ targets, values }: Assignment): boolean {
+    const spread = this.#evaluateAssignedValues(values, targets);
     targets.forEach((target, i) => {
       if (target.kind === 'name') this.#assignName(target, spread[i] as Value);
       else if (target.kind === 'index') this.#assignField(target, spread[i] as Value);
@@ -187,63 +189,67 @@ export class StatementAnalyzer {
   }
 
   #assignName({ variable, name, at }: Extract<Expression, { kind: 'name' }>, value: Value): void {
-    if (variable !== undefined) this.#set(variable, value, at);
+    if (variable !== undefined) this.#setVariable(variable, value, at);
     else checkGlobalWrite(name, at, this.#settings);
   }
 
   #assignField({ object, key, at }: Extract<Expression, { kind: 'index' }>, value: Value): void {
     const table = this.#expressions.evaluate(object);
     this.#expressions.evaluate(key);
-    if (key.kind === 'binary' || key.kind === 'name') this.#expressions.arrays.add(object);
+    if (key.kind === 'binary' || key.kind === 'name') this.#expressions.growingArrays.recordAppend(object);
     if (table.table?.kind === 'library') reportTableWrite(table.table.name, at, this.#settings.report);
     else if (object.kind !== 'name' || object.variable === undefined) return;
     else if (key.kind === 'string' && REPLY_FIELDS.has(key.value))
-      this.#set(
+      this.#setVariable(
         object.variable,
-        withFacts(table, { table: undefined, form: REPLY_FIELDS.get(key.value) }),
+        withFacts(table, { table: undefined, replyForm: REPLY_FIELDS.get(key.value) }),
         object.at,
       );
     else if (table.table !== undefined)
-      this.#set(
+      this.#setVariable(
         object.variable,
-        withFacts(TABLE, { form: formOf(table), growsWith: table.growsWith }),
+        withFacts(TABLE, { replyForm: replyFormOf(table), growsWith: table.growsWith }),
         object.at,
       );
-    else if ((table.isMade === true || table.parameter !== undefined) && !isMade(value))
-      this.#set(object.variable, withFacts(table, { isMade: undefined, parameter: undefined }), object.at);
+    else if ((table.isComputed === true || table.parameter !== undefined) && !isComputed(value))
+      this.#setVariable(
+        object.variable,
+        withFacts(table, { isComputed: undefined, parameter: undefined }),
+        object.at,
+      );
   }
 
   /** Analyses a call statement. The code after `error(…)` is unreachable. */
-  #callStatement(call: Expression): boolean {
+  #analyzeCallStatement(call: Expression): boolean {
     this.#expressions.evaluate(call);
     const isError = call.kind === 'call' && call.callee.kind === 'name' && call.callee.name === 'error';
     if (!isError || call.callee.variable !== undefined) return true;
-    this.#exitLoops();
+    this.#markLoopsExitable();
     return false;
   }
 
-  #exitLoops(): void {
+  #markLoopsExitable(): void {
     for (const loop of this.#loops) loop.hasExit = true;
   }
 
-  #if({ clauses, otherwise }: If): boolean {
+  #analyzeIf({ clauses, elseBlock }: If): boolean {
     const ends: Environment[] = [];
     const through = (block: Block, environment: Environment): void => {
       this.#expressions.environment = environment;
-      if (this.block(block)) ends.push(this.#expressions.environment);
+      if (this.analyzeBlock(block)) ends.push(this.#expressions.environment);
     };
     this.#expressions.missingKeys.inConditional(() => {
       for (const { condition, block } of clauses) {
         const before = this.#expressions.environment;
-        const { whenTrue, whenFalse } = this.#expressions.branches(condition);
+        const { whenTrue, whenFalse } = this.#expressions.evaluateCondition(condition);
         if (whenTrue !== undefined) through(block, whenTrue);
         // Don't report the code after `if true` as unreachable, because such a condition is usually a toggle that
         // people edit by hand.
         this.#expressions.environment = whenFalse ?? before;
       }
       const rest = this.#expressions.environment;
-      if (otherwise === undefined) ends.push(rest);
-      else through(otherwise, rest);
+      if (elseBlock === undefined) ends.push(rest);
+      else through(elseBlock, rest);
       return { hasExit: ends.length <= clauses.length };
     });
     if (ends.length === 0) return false;
@@ -251,28 +257,30 @@ export class StatementAnalyzer {
     return true;
   }
 
-  #loop(loop: Loop): boolean {
-    const { values, growsWith } = 'values' in loop ? this.#loopValues(loop) : NO_LOOP_VALUES;
-    this.#forgetChanged(loop);
+  #analyzeLoop(loop: Loop): boolean {
+    const { values, growsWith } = 'values' in loop ? this.#inferLoopValues(loop) : NO_LOOP_VALUES;
+    this.#forgetReassignedVariables(loop);
     const before = this.#expressions.environment;
     const state = { hasBreak: false, hasExit: false };
     this.#loops.push(state);
     let isEndless = false;
     if (loop.kind === 'while') {
-      const { whenTrue, whenFalse } = this.#expressions.branches(loop.condition);
+      const { whenTrue, whenFalse } = this.#expressions.evaluateCondition(loop.condition);
       isEndless = whenFalse === undefined;
       this.#expressions.environment = whenTrue ?? before;
-    } else if ('variables' in loop) this.#setAll(loop.variables, values);
+    } else if ('variables' in loop) this.#setVariables(loop.variables, values);
     const command = growsWith !== undefined && !hasBreak(loop.block) ? growsWith : undefined;
-    const isDone = this.#expressions.arrays.inLoop(loop.at, command, () => this.block(loop.block));
+    const isDone = this.#expressions.growingArrays.inLoop(loop.at, command, () =>
+      this.analyzeBlock(loop.block),
+    );
     if (loop.kind === 'repeat' && isDone)
-      isEndless = this.#expressions.branches(loop.condition).whenTrue === undefined;
+      isEndless = this.#expressions.evaluateCondition(loop.condition).whenTrue === undefined;
     if (isDone && 'condition' in loop && !isEndless) isEndless = this.#neverExits(loop);
     this.#loops.pop();
     this.#expressions.environment = before;
     if (!isEndless || state.hasBreak) return true;
     if (state.hasExit) return false;
-    const isCursor = 'condition' in loop && this.#expressions.settled.has(loop.condition);
+    const isCursor = 'condition' in loop && this.#expressions.constantComparisons.has(loop.condition);
     reportEndlessLoop(loop, isCursor ? loop.condition : undefined, this.#settings.report);
     return isCursor;
   }
@@ -284,21 +292,22 @@ export class StatementAnalyzer {
   #neverExits({ kind, condition }: Extract<Loop, { condition: unknown }>): boolean {
     if (condition.kind !== 'binary' || condition.operator !== (kind === 'repeat' ? '==' : '~=')) return false;
     this.#expressions.evaluate(condition);
-    return this.#expressions.settled.has(condition);
+    return this.#expressions.constantComparisons.has(condition);
   }
 
   /** Infers the values of a `for` loop's variables. */
-  #loopValues(loop: Extract<Loop, { variables: unknown }>): LoopValues {
-    const { values, places } = this.#expressions.list(loop.values);
+  #inferLoopValues(loop: Extract<Loop, { variables: unknown }>): LoopValues {
+    const { values, offsets } = this.#expressions.list(loop.values);
     if (loop.kind === 'numbers') {
       for (const [i, value] of values.entries())
-        this.#expressions.missingKeys.use(value, places[i] ?? loop.at);
+        this.#expressions.missingKeys.checkUse(value, offsets[i] ?? loop.at);
       const [, last, step] = loop.values;
       const array = arrayOfLength(last);
       // A loop with a step of 1 or 2 visits every element or pair. A loop with a larger step is assumed to process the
       // array in batches.
       const isEach = step === undefined || (step.kind === 'number' && step.value <= 2);
-      const growsWith = array?.kind === 'name' && isEach ? this.#expressions.growthOf(array) : undefined;
+      const growsWith =
+        array?.kind === 'name' && isEach ? this.#expressions.unboundedCommandOf(array) : undefined;
       return { values: [withFacts(NUMBER, { fraction: fractionOf(values) })], growsWith };
     }
     const [iterator] = values;
@@ -308,30 +317,30 @@ export class StatementAnalyzer {
     return { values: iterator?.elements ?? [], growsWith: iterator?.growsWith };
   }
 
-  #forgetChanged({ at, end }: Loop): void {
+  #forgetReassignedVariables({ at, end }: Loop): void {
     const environment = new Map(this.#expressions.environment);
     for (const variable of environment.keys())
-      if (variable.assignments.some((place) => place >= at && place < end))
+      if (variable.assignmentOffsets.some((place) => place >= at && place < end))
         environment.set(variable, UNKNOWN);
     this.#expressions.environment = environment;
   }
 
-  #return(expressions: readonly Expression[]): boolean {
+  #analyzeReturn(expressions: readonly Expression[]): boolean {
     const { frame, values: known } = this.#expressions;
-    this.#exitLoops();
-    const { values, isOpen } = this.#expressions.list(expressions);
-    const [first = isOpen ? UNKNOWN : NIL] = values;
-    const isSingle = values.length === 1 && !isOpen;
-    const returned: Value = isSingle ? first : withFacts(first, { rest: 'unknown' });
-    frame.returns = frame.returns === undefined ? returned : union(frame.returns, returned);
-    if (!frame.isReply) return false;
+    this.#markLoopsExitable();
+    const { values, mayHaveMore } = this.#expressions.list(expressions);
+    const [first = mayHaveMore ? UNKNOWN : NIL] = values;
+    const isSingle = values.length === 1 && !mayHaveMore;
+    const returned: Value = isSingle ? first : withFacts(first, { extraResults: 'unknown' });
+    frame.returnValue = frame.returnValue === undefined ? returned : union(frame.returnValue, returned);
+    if (!frame.returnsReply) return false;
     this.#settings.onReply?.(expressions[0], first, known);
     checkLostInReply(expressions, first, known, this.#settings.report);
     return false;
   }
 
   /** Analyses the body of a function. Upvalues that are reassigned anywhere are unknown inside it. */
-  #define(body: FunctionBody, variable: Variable | undefined): Definition {
+  #analyzeFunction(body: FunctionBody, variable: Variable | undefined): FunctionSummary {
     const expressions = this.#expressions;
     const { frame: outer, environment: before } = expressions;
     const loops = this.#loops;
@@ -339,37 +348,39 @@ export class StatementAnalyzer {
       this.#settings.callbacks.get(body) ?? (variable && this.#settings.callbacks.get(variable));
     const frame: Frame = {
       globals: this.#settings.globals,
-      isReply: callback !== undefined,
+      returnsReply: callback !== undefined,
       isReadonly: callback?.isReadonly ?? (outer.isReadonly && !this.#settings.isLibrary),
-      returns: undefined,
-      writes: undefined,
+      returnValue: undefined,
+      firstWriteCommand: undefined,
     };
     expressions.frame = frame;
-    const environment = new Map([...before].filter(([{ assignments }]) => assignments.length === 0));
+    const environment = new Map(
+      [...before].filter(([{ assignmentOffsets }]) => assignmentOffsets.length === 0),
+    );
     expressions.environment = environment;
     this.#loops = [];
     if (callback !== undefined) this.#bindKeysAndArguments(body);
-    else if (this.#settings.portability !== undefined) this.#followParameters(body);
-    const isOpen = expressions.missingKeys.inFunction(() => this.block(body.block));
+    else if (this.#settings.portability !== undefined) this.#tagParameterValues(body);
+    const isOpen = expressions.missingKeys.inFunction(() => this.analyzeBlock(body.block));
     if (isOpen && callback !== undefined) this.#settings.onReply?.(undefined, NIL, expressions.values);
     expressions.frame = outer;
     expressions.environment = before;
     this.#loops = loops;
-    const { returns, writes } = frame;
+    const { returnValue, firstWriteCommand } = frame;
     this.#settings.helpers?.addFunction(body, environment);
-    const nothing: Value = withFacts(NIL, { rest: 'unknown' });
-    if (returns === undefined) return { body, returns: nothing, writes };
-    return { body, returns: isOpen ? union(returns, nothing) : returns, writes };
+    const nothing: Value = withFacts(NIL, { extraResults: 'unknown' });
+    if (returnValue === undefined) return { body, returnValue: nothing, firstWriteCommand };
+    return { body, returnValue: isOpen ? union(returnValue, nothing) : returnValue, firstWriteCommand };
   }
 
   /**
    * Records in each parameter's value which parameter it came from. The portability check later uses this to look up
    * the arguments that callers pass.
    */
-  #followParameters({ parameters }: FunctionBody): void {
+  #tagParameterValues({ parameters }: FunctionBody): void {
     const environment = new Map(this.#expressions.environment);
     for (const parameter of parameters)
-      if (!parameter.isChangedInside) environment.set(parameter, withFacts(UNKNOWN, { parameter }));
+      if (!parameter.isAssignedInClosure) environment.set(parameter, withFacts(UNKNOWN, { parameter }));
     this.#expressions.environment = environment;
   }
 
@@ -378,9 +389,9 @@ export class StatementAnalyzer {
     (['keys', 'args'] as const).forEach((source, i) => {
       const parameter = parameters[i];
       if (parameter === undefined) return;
-      const words = usage(source, parameter.name);
+      const words = createUsage(source, parameter.name);
       this.usages.push(words);
-      this.#set(parameter, argumentTableValue(words));
+      this.#setVariable(parameter, argumentTableValue(words));
     });
   }
 }

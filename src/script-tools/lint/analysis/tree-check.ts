@@ -10,7 +10,7 @@ import { checkJsonNull } from '../rule/json-null.ts';
 import { checkLostError } from '../rule/lost-error.ts';
 import { checkLostExpiry } from '../rule/lost-expiry.ts';
 import { type CallSite, checkMissingArguments } from '../rule/missing-argument.ts';
-import { checkNoExpiry, RESETS_KEY } from '../rule/no-expiry.ts';
+import { checkNoExpiry, KEY_RESETTING_COMMANDS } from '../rule/no-expiry.ts';
 import { checkOneReply } from '../rule/one-reply.ts';
 import { checkPersistentKey } from '../rule/persistent-key.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
@@ -20,21 +20,25 @@ import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
 import { findPossiblyEmptyArrays } from '../syntax/built-array.ts';
 import { constantInitializer } from '../syntax/json.ts';
-import { areDifferent, isRequest, type Request, requestIn } from '../syntax/request.ts';
+import { areDifferentKeys, isRequest, type Request, requestIn } from '../syntax/request.ts';
 import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, TreeIndex } from '../syntax/variable-use.ts';
 import type { AncestorNode } from '../syntax/walk.ts';
 
 /** The maximum number of variables and calls to follow when tracing a command name back to a constant. */
-const MAX_STEPS = 6;
+const MAX_TRACE_DEPTH = 6;
 
 interface TreeOptions {
   /** Whether a rule is enabled. The checks of optional rules don't run at all when they are off, to save time. */
-  readonly isOn: (rule: RuleName) => boolean;
+  readonly isRuleEnabled: (rule: RuleName) => boolean;
   readonly calls: readonly CallSite[];
 }
 
-export function checkTree(block: Block, report: Report, { isOn, calls: callSites }: TreeOptions): void {
+export function checkTree(
+  block: Block,
+  report: Report,
+  { isRuleEnabled, calls: callSites }: TreeOptions,
+): void {
   const uses = new TreeIndex(block);
   const calls: Call[] = [];
   for (const node of uses.nodes) {
@@ -54,7 +58,7 @@ export function checkTree(block: Block, report: Report, { isOn, calls: callSites
   checkUsedAsTables(calls, uses, report);
   checkIdAsNumber(calls, uses, report);
   checkLostError(calls, uses, report);
-  if (isOn('json-null')) checkJsonNull(uses, report);
+  if (isRuleEnabled('json-null')) checkJsonNull(uses, report);
   if (callSites.length > 0) checkMissingArguments(callSites, uses, report);
   checkValueInKeys(
     requests.filter((request) => request !== undefined),
@@ -71,25 +75,29 @@ export function checkTree(block: Block, report: Report, { isOn, calls: callSites
     const request = requests[i];
     return request
       ? isUnknown(request.name)
-      : possibleCommands(args[0], uses).some((name) => isUnknown(name) || RESETS_KEY.test(name));
+      : possibleCommands(args[0], uses).some((name) => isUnknown(name) || KEY_RESETTING_COMMANDS.test(name));
   });
   const known = requests
     .filter((request) => request !== undefined)
-    .filter(({ args }) => unknown.every((other) => areDifferent(args[0], other.args[1])));
+    .filter(({ args }) => unknown.every((other) => areDifferentKeys(args[0], other.args[1])));
   checkNoExpiry(known, uses, report);
   checkLostExpiry(known, uses, report);
-  if (isOn('persistent-key')) checkPersistentKey(known, uses, report);
+  if (isRuleEnabled('persistent-key')) checkPersistentKey(known, uses, report);
 }
 
 /** Returns the commands that a non-constant command name may evaluate to. An empty string stands for an unknown one. */
-function possibleCommands(e: Expression | undefined, uses: TreeIndex, steps = MAX_STEPS): readonly string[] {
+function possibleCommands(
+  e: Expression | undefined,
+  uses: TreeIndex,
+  steps = MAX_TRACE_DEPTH,
+): readonly string[] {
   const ofAll = (all: readonly (Expression | undefined)[]): readonly string[] =>
     all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, uses, steps - 1));
   if (e?.kind === 'string') return [e.value.toLowerCase()];
   // Follow the operands of `and` and `or`, as in `isLifo and 'RPUSH' or 'LPUSH'`.
   if (e?.kind === 'binary' && e.operator === 'or') return ofAll([e.left, e.right]);
   if (e?.kind === 'binary' && e.operator === 'and') return ofAll([e.right]);
-  const variable = e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable : undefined;
+  const variable = e?.kind === 'name' && e.variable?.assignmentOffsets.length === 0 ? e.variable : undefined;
   if (variable?.kind === 'parameter')
     return ofAll(
       uses.callsOfEnclosingFunction(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]),
@@ -97,7 +105,7 @@ function possibleCommands(e: Expression | undefined, uses: TreeIndex, steps = MA
   // If a table is unpacked, its first item is the command name, as in `redis.call(unpack(words))` after `local words =
   // { 'XADD', key }`.
   const list = calledName(e) === 'unpack' ? constantInitializer((e as Call).args[0]) : undefined;
-  return ofAll(list?.kind === 'table' ? [list.items[0]?.value] : variable ? [variable.initial] : []);
+  return ofAll(list?.kind === 'table' ? [list.items[0]?.value] : variable ? [variable.initializer] : []);
 }
 
 /**
@@ -107,9 +115,9 @@ function possibleCommands(e: Expression | undefined, uses: TreeIndex, steps = MA
 function checkTableArguments({ args }: Request, uses: TreeIndex, report: Report): void {
   for (const arg of args) {
     const variable = arg.kind === 'name' ? arg.variable : undefined;
-    if (variable?.initial?.kind !== 'table') continue;
+    if (variable?.initializer?.kind !== 'table') continue;
     const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
-    if (tables.length > variable.assignments.length) reportWrongArgument('table', arg.at, report);
+    if (tables.length > variable.assignmentOffsets.length) reportWrongArgument('table', arg.at, report);
   }
 }
 
@@ -125,13 +133,13 @@ function checkUsedAsTables(calls: readonly Call[], uses: TreeIndex, report: Repo
   const tables = new Map<Variable, Name[]>();
   for (const call of calls) {
     const [name] = call.args;
-    if (name?.kind !== 'name' || name.variable?.assignments.length !== 0) continue;
+    if (name?.kind !== 'name' || name.variable?.assignmentOffsets.length !== 0) continue;
     if (FIRST_ARGUMENT_TYPES.get(calledName(call) ?? '') === 'table')
       tables.set(name.variable, [...(tables.get(name.variable) ?? []), name]);
   }
   for (const [variable, names] of tables)
-    for (const arg of uses.of(variable)) {
-      const place = isRequest(uses.around(arg)) ? placeOf(arg) : undefined;
+    for (const arg of uses.usesOf(variable)) {
+      const place = isRequest(uses.parentOf(arg)) ? placeOf(arg) : undefined;
       if (place !== undefined && names.some((name) => placeOf(name) === place))
         reportWrongArgument('table', arg.at, report);
     }

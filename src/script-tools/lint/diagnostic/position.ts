@@ -10,44 +10,44 @@ export interface LineAndColumn {
 
 export class LineIndex {
   readonly #source: ByteString;
-  #starts: readonly number[] | undefined;
+  #cachedLineStarts: readonly number[] | undefined;
 
   constructor(source: ByteString) {
     this.#source = source;
   }
 
   /** The start offset of each line. It is computed lazily, because a script without diagnostics never needs it. */
-  get #lines(): readonly number[] {
-    if (this.#starts !== undefined) return this.#starts;
+  get #lineStarts(): readonly number[] {
+    if (this.#cachedLineStarts !== undefined) return this.#cachedLineStarts;
     const [starts, breaks] = [[0], new RegExp(LINE_BREAK)];
     while (breaks.test(this.#source)) starts.push(breaks.lastIndex);
-    return (this.#starts = starts);
+    return (this.#cachedLineStarts = starts);
   }
 
-  of(offset: number): LineAndColumn {
+  positionOf(offset: number): LineAndColumn {
     const line = this.#lineAt(offset);
-    const start = this.#lines[line] as number;
+    const start = this.#lineStarts[line] as number;
     return { line: line + 1, column: toText(bytes(this.#source.slice(start, offset))).length + 1 };
   }
 
   /** Returns the offset of the first non-blank character of a line. */
-  startOf(line: number): number {
-    const start = this.#lines[line - 1] ?? this.#source.length;
+  firstNonBlankOffset(line: number): number {
+    const start = this.#lineStarts[line - 1] ?? this.#source.length;
     return start + (/^[ \t]*/.exec(this.#source.slice(start))?.[0].length ?? 0);
   }
 
   /** Whether only whitespace precedes an offset on its line. */
-  isFirst(offset: number): boolean {
-    return this.#source.slice(this.#lines[this.#lineAt(offset)], offset).trim() === '';
+  isFirstOnLine(offset: number): boolean {
+    return this.#source.slice(this.#lineStarts[this.#lineAt(offset)], offset).trim() === '';
   }
 
   /** Finds the 0-based line that contains an offset, by binary search. */
   #lineAt(offset: number): number {
     let low = 0;
-    let high = this.#lines.length;
+    let high = this.#lineStarts.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if ((this.#lines[middle] as number) <= offset) low = middle;
+      if ((this.#lineStarts[middle] as number) <= offset) low = middle;
       else high = middle;
     }
     return low;

@@ -2,7 +2,7 @@
  * Types and helpers that all rules share. Each rule has a file in `src/script-tools/lint/rule` with its description, check, messages
  * and fix, and a row in `src/script-tools/lint/rule-table.ts`.
  */
-import type { Addition, Fact } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature, TargetBehaviour } from '../../../embedded/portable/target/row.ts';
 import type { Fix } from './fix.ts';
 
 /**
@@ -80,11 +80,11 @@ export type RuleName =
   | 'debugging';
 
 /** Machine-readable facts about a diagnostic. Code reads these; only people read the message. */
-export interface Details {
+export interface DiagnosticDetails {
   /** Set if the problem is that Lua 5.4 runs this code differently. `tidelock portable` reports these too. */
-  readonly inLua54?: Fact;
+  readonly inLua54?: TargetBehaviour;
   /** Set if a target may be too old for this option or function. `tidelock portable` reports these too. */
-  readonly addition?: Addition | undefined;
+  readonly addition?: AddedFeature | undefined;
   /** Diagnostics of one rule with the same cause are shown once, with a count. */
   readonly cause?: string | undefined;
   /** The variable or function concerned, or the token at a syntax error. */
@@ -100,4 +100,4 @@ export interface Details {
 }
 
 /** Records a diagnostic at an offset in the script. */
-export type Report = (rule: RuleName, at: number, message: string, details?: Details) => void;
+export type Report = (rule: RuleName, at: number, message: string, details?: DiagnosticDetails) => void;

@@ -3,17 +3,17 @@
  * `dragonfly`.
  */
 import {
+  type IntroducedIn,
   includesFeature,
-  type Origin,
   type Release,
   type Version,
 } from '../../../embedded/compat/release.ts';
 import type { Target as Service } from '../../../embedded/portable/target/row.ts';
-import { targetNamed, unknownTarget } from '../../../embedded/portable/target/target.ts';
+import { findTarget, unknownTargetMessage } from '../../../embedded/portable/target/target.ts';
 
 export interface Target {
   /** The display name, such as `Redis 7.2`. */
-  readonly text: string;
+  readonly displayName: string;
   readonly release: Release;
   /** Whether scripts have `os.clock`. */
   readonly hasClock: boolean;
@@ -33,8 +33,8 @@ export interface Targets {
  */
 export function parseTargets(list: string): Targets {
   const names = list.split(',').map((name) => name.trim());
-  const services = new Set(names.flatMap((name) => targetNamed(name) ?? []));
-  const versions = names.filter((name) => targetNamed(name) === undefined).map(parseTarget);
+  const services = new Set(names.flatMap((name) => findTarget(name) ?? []));
+  const versions = names.filter((name) => findTarget(name) === undefined).map(parseTarget);
   return { versions, services: [...services] };
 }
 
@@ -49,27 +49,27 @@ const IMPLAUSIBLE_MAJOR_VERSION = 20;
 function parseTarget(word: string): Target {
   const found = /^(redis|valkey)-?(?:(\d+)(?:\.(\d+))?(?:\.\d+)?)?$/i.exec(word);
   if (found === null)
-    throw new TypeError(`${unknownTarget(word)}, or redis or valkey with a version, such as redis7.2`);
+    throw new TypeError(`${unknownTargetMessage(word)}, or redis or valkey with a version, such as redis7.2`);
   const [, name = '', major, minor] = found;
   if (Number(major) >= IMPLAUSIBLE_MAJOR_VERSION)
     throw new TypeError(`unknown target '${word}'; did you mean ${name}${major?.[0]}.${major?.slice(1)}?`);
-  const version: Version = [numberOr(major), numberOr(minor)];
+  const version: Version = [parseVersionPart(major), parseVersionPart(minor)];
   const product = name.toLowerCase() === 'redis' ? 'redis' : 'valkey';
   const release: Release = { product, version };
   const shown = [major, minor].filter((each) => each !== undefined).join('.');
   return {
-    text: `${product === 'redis' ? 'Redis' : 'Valkey'} ${shown}`.trim(),
+    displayName: `${product === 'redis' ? 'Redis' : 'Valkey'} ${shown}`.trim(),
     release,
     hasClock: includesFeature(release, { since: '7.4.0', valkeySince: '8.0.0' }),
     hasServerTable: includesFeature(release, { valkeySince: '8.0.0' }),
   };
 }
 
-function numberOr(text: string | undefined): number {
+function parseVersionPart(text: string | undefined): number {
   return text === undefined ? Number.POSITIVE_INFINITY : Number(text);
 }
 
 /** Lists the releases that introduced a command or option, such as `Redis 7.4.0 or Valkey 9.0.0`. */
-export function describeOrigin({ since = '', valkeySince = '' }: Origin): string {
+export function describeSinceVersions({ since = '', valkeySince = '' }: IntroducedIn): string {
   return [since && `Redis ${since}`, valkeySince && `Valkey ${valkeySince}`].filter(Boolean).join(' or ');
 }

@@ -4,9 +4,9 @@ import { commandTable } from '../../../embedded/commands/table.ts';
 import { type Command, FLAGS } from '../../../embedded/core/command/command.ts';
 import { resolveSubcommand } from '../../../embedded/core/command/request.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
-import { repliesOf, replyOf, scanReplyOf } from '../value/reply.ts';
+import { inferReply, possibleRepliesOf, scanReplyOf } from '../value/reply.ts';
 import { isOptional, optionsAfter } from '../value/syntax-match.ts';
-import { typeOfAny, typeText } from '../value/type-text.ts';
+import { formatType, formatUnionType } from '../value/type-text.ts';
 import { UNKNOWN } from '../value/value.ts';
 
 /** The arguments of a `redis.call`, starting with the command name. Non-constant arguments are undefined. */
@@ -14,7 +14,7 @@ type ConstantArguments = readonly (string | undefined)[];
 
 /** The commands that scripts may call. */
 export function scriptCommands(): readonly Command[] {
-  return [...commandTable.values()].filter(isForScripts);
+  return [...commandTable.values()].filter(isAllowedInScripts);
 }
 
 /** Returns what may follow these arguments: commands, subcommands or option names. */
@@ -23,10 +23,10 @@ export function completionsAfter(words: ConstantArguments): readonly (Command | 
   const command = commandOf(words);
   if (command === undefined) return [];
   if (words.length === 1 && command.subcommands !== undefined) return command.subcommands;
-  return optionsAfter(readSyntax(command), words.slice(nameLength(command)).map(bytesOf));
+  return optionsAfter(readSyntax(command), words.slice(nameWordCount(command)).map(bytesOf));
 }
 
-export function isForScripts({ mask, isInternal }: Command): boolean {
+export function isAllowedInScripts({ mask, isInternal }: Command): boolean {
   return (mask & FLAGS.noscript) === 0 && isInternal !== true;
 }
 
@@ -42,11 +42,11 @@ export function commandOf([name, second]: ConstantArguments): Command | undefine
 /** Returns the Lua type of the command's reply, for display. */
 export function replyTypeText(command: Command, words: ConstantArguments): string {
   const request = {
-    words: words.map((text) => ({ text: bytesOf(text), value: UNKNOWN, at: 0, written: undefined })),
-    isOpen: false,
+    words: words.map((text) => ({ text: bytesOf(text), value: UNKNOWN, at: 0, expression: undefined })),
+    mayHaveMore: false,
   };
-  const reply = scanReplyOf(command.fullName) ?? replyOf(command, request);
-  return reply === UNKNOWN ? typeOfAny(repliesOf(command)) : typeText(reply);
+  const reply = scanReplyOf(command.fullName) ?? inferReply(command, request);
+  return reply === UNKNOWN ? formatUnionType(possibleRepliesOf(command)) : formatType(reply);
 }
 
 function bytesOf(text: string | undefined): ByteString | undefined {
@@ -54,7 +54,7 @@ function bytesOf(text: string | undefined): ByteString | undefined {
 }
 
 /** The number of words in a command's name: 2 for a subcommand, otherwise 1. */
-function nameLength({ fullName }: Command): number {
+function nameWordCount({ fullName }: Command): number {
   return fullName.includes('|') ? 2 : 1;
 }
 
@@ -68,12 +68,12 @@ export function parameterIndexAt(
   index: number,
 ): number | undefined {
   const args = readSyntax(command);
-  const at = index - nameLength(command);
+  const at = index - nameWordCount(command);
   if (at < 0 || args.length === 0) return undefined;
   const firstOption = args.findIndex(isOptional);
   const fixed = firstOption < 0 ? args.length : firstOption;
   if (at < fixed) return at;
-  for (let i = index; i >= fixed + nameLength(command); i--) {
+  for (let i = index; i >= fixed + nameWordCount(command); i--) {
     const word = words[i]?.toUpperCase();
     const found = word === undefined ? -1 : args.findIndex((argument) => hasToken(argument, word));
     if (found >= 0) return found;

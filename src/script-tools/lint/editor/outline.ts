@@ -8,7 +8,7 @@ import { StatementAnalyzer } from '../analysis/statement.ts';
 import type { Sandboxes } from '../sandbox/globals.ts';
 import { parseDraft } from '../syntax/parser.ts';
 import type { VariableName } from '../syntax/tree.ts';
-import type { Frame, Settings } from '../value/frame.ts';
+import type { AnalysisSettings, Frame } from '../value/frame.ts';
 import { UNKNOWN, type Value } from '../value/value.ts';
 import { readDraftTokens } from './token.ts';
 
@@ -21,32 +21,32 @@ export interface NameUse extends VariableName {
  * Returns every occurrence of a local variable, in source order. The text may contain syntax errors and non-ASCII
  * characters.
  */
-export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUse[] {
+export function findNameUses(source: string, sandboxes: Sandboxes): readonly NameUse[] {
   const chunk = parseDraft(readDraftTokens(source));
   const isOfFunctions = isLibrary(source);
   const values = new Map<number, Value>();
-  const settings: Settings = {
+  const settings: AnalysisSettings = {
     report: () => {},
     onVariable: (at, value) => {
       if (!values.has(at)) values.set(at, value);
     },
     target: undefined,
-    declared: new Set(),
-    assigned: chunk.assignedGlobals,
+    declaredGlobals: new Set(),
+    assignedGlobals: chunk.assignedGlobals,
     isLibrary: isOfFunctions,
-    globals: isOfFunctions ? sandboxes.function : sandboxes.script,
+    globals: isOfFunctions ? sandboxes.function : sandboxes.scriptGlobals,
     callbacks: isOfFunctions ? findCallbacks(chunk.block) : new Map(),
     callsSetresp: /\bsetresp\b/.test(source),
   };
   const main: Frame = {
-    globals: isOfFunctions ? sandboxes.loading : sandboxes.script,
-    isReply: !isOfFunctions,
+    globals: isOfFunctions ? sandboxes.libraryLoadGlobals : sandboxes.scriptGlobals,
+    returnsReply: !isOfFunctions,
     isReadonly: false,
-    returns: undefined,
-    writes: undefined,
+    returnValue: undefined,
+    firstWriteCommand: undefined,
   };
-  new StatementAnalyzer(settings, main).block(chunk.block);
-  return chunk.names
+  new StatementAnalyzer(settings, main).analyzeBlock(chunk.block);
+  return chunk.occurrences
     .filter(({ at, variable }) => source.startsWith(variable.name, at)) // Skips implicit `self` and `arg`.
     .map(({ at, variable }) => ({
       at,
@@ -58,7 +58,7 @@ export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUs
 
 /** Returns the local variable whose name contains or touches an offset. */
 export function nameAt(source: string, offset: number, sandboxes: Sandboxes): NameUse | undefined {
-  return outlineOf(source, sandboxes).find(
+  return findNameUses(source, sandboxes).find(
     ({ at, variable }) => at <= offset && offset <= at + variable.name.length,
   );
 }

@@ -18,7 +18,7 @@ export interface DraftArgument {
 
 export interface DraftRequest {
   /** The arguments of the call, starting with the command name. */
-  readonly words: readonly DraftArgument[];
+  readonly args: readonly DraftArgument[];
   /** The index of the argument at the cursor. */
   readonly index: number;
 }
@@ -40,8 +40,8 @@ const STATEMENT_KEYWORDS = new Set<number>([
   TOKEN.THEN,
   TOKEN.DO,
 ]);
-const OPENING = new Set<number>([SYMBOL.PAREN_OPEN, SYMBOL.BRACKET_OPEN, SYMBOL.BRACE_OPEN]);
-const CLOSING = new Set<number>([SYMBOL.PAREN_CLOSE, SYMBOL.BRACKET_CLOSE, SYMBOL.BRACE_CLOSE]);
+const OPENING_BRACKETS = new Set<number>([SYMBOL.PAREN_OPEN, SYMBOL.BRACKET_OPEN, SYMBOL.BRACE_OPEN]);
+const CLOSING_BRACKETS = new Set<number>([SYMBOL.PAREN_CLOSE, SYMBOL.BRACKET_CLOSE, SYMBOL.BRACE_CLOSE]);
 
 /**
  * Returns the innermost `redis.call` or `redis.pcall` around an offset. Returns undefined if there is none, or if the
@@ -57,21 +57,21 @@ export function requestAt(source: string, offset: number): DraftRequest | undefi
     if (start >= offset) break;
     if (STATEMENT_KEYWORDS.has(kind)) forget();
     else if (kind === TOKEN.FUNCTION) opened.push('function');
-    else if (OPENING.has(kind)) opened.push(isRequest(tokens, i) ? { index: i } : 'bracket');
-    else if (CLOSING.has(kind)) {
+    else if (OPENING_BRACKETS.has(kind)) opened.push(opensRedisCall(tokens, i) ? { index: i } : 'bracket');
+    else if (CLOSING_BRACKETS.has(kind)) {
       while (opened.at(-1) === 'function') opened.pop();
       opened.pop();
     }
   }
   const call = opened.at(-1);
   if (typeof call !== 'object') return undefined;
-  const words = readArguments(source, tokens, call.index + 1);
-  const later = words.findIndex(({ start }) => start > offset);
-  return { words, index: (later < 0 ? words.length : later) - 1 };
+  const args = readArguments(source, tokens, call.index + 1);
+  const later = args.findIndex(({ start }) => start > offset);
+  return { args, index: (later < 0 ? args.length : later) - 1 };
 }
 
 /** Whether the bracket at this index opens a `redis.call(` or `redis.pcall(`. */
-function isRequest(tokens: readonly Token[], open: number): boolean {
+function opensRedisCall(tokens: readonly Token[], open: number): boolean {
   const [library, dot, name] = tokens.slice(Math.max(0, open - 3), open);
   return (
     dot?.kind === SYMBOL.DOT &&
@@ -87,14 +87,15 @@ function readArguments(source: string, tokens: readonly Token[], first: number):
   let depth = 0;
   for (let i = first; i < tokens.length; i++) {
     const { kind } = tokens[i] as Token;
-    const isEnd = kind === TOKEN.EOS || STATEMENT_KEYWORDS.has(kind) || (depth === 0 && CLOSING.has(kind));
+    const isEnd =
+      kind === TOKEN.EOS || STATEMENT_KEYWORDS.has(kind) || (depth === 0 && CLOSING_BRACKETS.has(kind));
     if (isEnd || (depth === 0 && kind === SYMBOL.COMMA)) {
       words.push(toArgument(source, tokens, { from, to: i }));
       from = i + 1;
     }
     if (isEnd) break;
-    if (OPENING.has(kind)) depth++;
-    else if (CLOSING.has(kind)) depth--;
+    if (OPENING_BRACKETS.has(kind)) depth++;
+    else if (CLOSING_BRACKETS.has(kind)) depth--;
   }
   return words;
 }

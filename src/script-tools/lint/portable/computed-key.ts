@@ -3,7 +3,7 @@
  * parameter, so those keys can only be resolved once all calls have been analysed.
  */
 import type { Variable } from '../syntax/tree.ts';
-import { isMade, TYPE, type Value } from '../value/value.ts';
+import { isComputed, TYPE, type Value } from '../value/value.ts';
 
 /**
  * A callback that receives the key's value if the script builds the key itself, and undefined otherwise. If the key is
@@ -15,32 +15,33 @@ type ComputedKeyCallback = (computed: Value | undefined) => void;
 const KEY_TYPES = TYPE.string | TYPE.number | TYPE.table;
 
 export class ComputedKeys {
-  readonly #passed = new Map<Variable, Value[]>();
-  readonly #waiting: (readonly [Variable, ComputedKeyCallback])[] = [];
+  readonly #argumentsByParameter = new Map<Variable, Value[]>();
+  readonly #pendingParameters: (readonly [Variable, ComputedKeyCallback])[] = [];
 
   /** Records the arguments of a call to one of the script's own functions. */
-  pass(parameters: readonly Variable[], values: readonly Value[]): void {
+  recordArguments(parameters: readonly Variable[], values: readonly Value[]): void {
     for (const [i, parameter] of parameters.entries()) {
       const value = values[i];
       if (value === undefined || (value.types & KEY_TYPES) === 0) continue;
-      const all = this.#passed.get(parameter);
-      if (all === undefined) this.#passed.set(parameter, [value]);
+      const all = this.#argumentsByParameter.get(parameter);
+      if (all === undefined) this.#argumentsByParameter.set(parameter, [value]);
       else all.push(value);
     }
   }
 
   /**
    * Checks a key that is passed to a command. If the key is a function parameter, the `found` callback is deferred
-   * until `end()` is called.
+   * until `resolvePending()` is called.
    */
-  look(key: Value, found: ComputedKeyCallback): void {
-    if (key.parameter !== undefined) this.#waiting.push([key.parameter, found]);
-    else found(isMade(key) ? key : undefined);
+  checkKey(key: Value, found: ComputedKeyCallback): void {
+    if (key.parameter !== undefined) this.#pendingParameters.push([key.parameter, found]);
+    else found(isComputed(key) ? key : undefined);
   }
 
   /** Resolves the keys that are parameters, now that the whole script has been analysed. */
-  end(): void {
-    for (const [parameter, found] of this.#waiting) found(this.#findComputedArgument(parameter, new Set()));
+  resolvePending(): void {
+    for (const [parameter, found] of this.#pendingParameters)
+      found(this.#findComputedArgument(parameter, new Set()));
   }
 
   /**
@@ -50,8 +51,8 @@ export class ComputedKeys {
   #findComputedArgument(parameter: Variable, seen: Set<Variable>): Value | undefined {
     if (seen.has(parameter)) return undefined;
     seen.add(parameter);
-    for (const value of this.#passed.get(parameter) ?? []) {
-      if (isMade(value)) return value;
+    for (const value of this.#argumentsByParameter.get(parameter) ?? []) {
+      if (isComputed(value)) return value;
       const computed = value.parameter && this.#findComputedArgument(value.parameter, seen);
       if (computed !== undefined) return computed;
     }

@@ -13,33 +13,34 @@ interface GuardedRange {
 }
 
 /**
- * The result of analysing a condition. `held` lists the members of `redis` that must exist if the condition is true,
- * and `missed` lists those that must exist if it is false.
+ * The result of analysing a condition. `membersIfTrue` lists the members of `redis` that must exist if the condition is true,
+ * and `membersIfFalse` lists those that must exist if it is false.
  */
 interface FeatureChecks {
-  readonly held: readonly string[];
-  readonly missed: readonly string[];
+  readonly membersIfTrue: readonly string[];
+  readonly membersIfFalse: readonly string[];
 }
 
-export class Guards {
-  readonly #guarded: GuardedRange[] = [];
-  readonly #returned: ReadonlySet<number>;
+export class FeatureGuards {
+  readonly #guardedRanges: GuardedRange[] = [];
+  readonly #returnedCallOffsets: ReadonlySet<number>;
 
   constructor(block: Block) {
     const returned = findReturnedCalls(block);
     walk(block, (node) => {
       if ('statements' in node) this.#guardAfterEarlyReturns((node as unknown as Block).statements);
       if (node.kind === 'if')
-        for (const { condition, block } of node.clauses) this.#guard(featureChecksIn(condition).held, block);
+        for (const { condition, block } of node.clauses)
+          this.#addGuardedRange(featureChecksIn(condition).membersIfTrue, block);
       // A `return` inside a function doesn't count, because the caller may still check the value.
       if (node.kind === 'function') for (const place of findReturnedCalls(node.body)) returned.delete(place);
     });
-    this.#returned = returned;
+    this.#returnedCallOffsets = returned;
   }
 
   /** Returns the members of `redis` that must exist for the script to reach this offset. */
-  neededAt(place: number): readonly string[] {
-    return this.#guarded
+  requiredMembersAt(place: number): readonly string[] {
+    return this.#guardedRanges
       .filter(({ start, end }) => start <= place && place <= end)
       .map(({ member }) => member);
   }
@@ -49,7 +50,7 @@ export class Guards {
    * the offset of its command name.
    */
   isReturned(place: number): boolean {
-    return this.#returned.has(place);
+    return this.#returnedCallOffsets.has(place);
   }
 
   /** Handles early returns: `if not redis.set_repl then return end` guards the statements after it. */
@@ -57,18 +58,18 @@ export class Guards {
     for (const [i, statement] of statements.entries()) {
       const clause = statement.kind === 'if' ? statement.clauses[0] : undefined;
       if (clause?.block.statements.at(-1)?.kind === 'return')
-        this.#guard(featureChecksIn(clause.condition).missed, statements.slice(i + 1));
+        this.#addGuardedRange(featureChecksIn(clause.condition).membersIfFalse, statements.slice(i + 1));
     }
   }
 
-  #guard(members: readonly string[], part: unknown): void {
+  #addGuardedRange(members: readonly string[], part: unknown): void {
     if (members.length === 0) return;
     const places: number[] = [];
     walk(part, (node) => {
       if ('at' in node) places.push(node.at);
     });
     const [start, end] = [Math.min(...places), Math.max(...places)];
-    for (const member of members) this.#guarded.push({ member, start, end });
+    for (const member of members) this.#guardedRanges.push({ member, start, end });
   }
 }
 
@@ -86,16 +87,16 @@ function findReturnedCalls(part: unknown): Set<number> {
 function featureChecksIn(condition: Expression): FeatureChecks {
   if (condition.kind === 'group') return featureChecksIn(condition.inner);
   if (condition.kind === 'unary' && condition.operator === 'not') {
-    const { held, missed } = featureChecksIn(condition.operand);
-    return { held: missed, missed: held };
+    const { membersIfTrue, membersIfFalse } = featureChecksIn(condition.operand);
+    return { membersIfTrue: membersIfFalse, membersIfFalse: membersIfTrue };
   }
   if (condition.kind === 'binary' && (condition.operator === 'and' || condition.operator === 'or')) {
     const [left, right] = [featureChecksIn(condition.left), featureChecksIn(condition.right)];
     return condition.operator === 'and'
-      ? { held: [...left.held, ...right.held], missed: [] }
-      : { held: [], missed: [...left.missed, ...right.missed] };
+      ? { membersIfTrue: [...left.membersIfTrue, ...right.membersIfTrue], membersIfFalse: [] }
+      : { membersIfTrue: [], membersIfFalse: [...left.membersIfFalse, ...right.membersIfFalse] };
   }
-  return { held: membersIn(condition), missed: [] };
+  return { membersIfTrue: membersIn(condition), membersIfFalse: [] };
 }
 
 /**

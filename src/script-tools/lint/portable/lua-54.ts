@@ -2,7 +2,7 @@
  * Finds code that works in Redis's Lua 5.1, but fails or gives another result in Lua 5.4, which Dragonfly runs. The tests
  * run each kind in both interpreters. Dragonfly restores `unpack`, `table.getn` and `table.foreach`, so they are left out.
  */
-import type { Fact } from '../../../embedded/portable/target/row.ts';
+import type { TargetBehaviour } from '../../../embedded/portable/target/row.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
@@ -12,13 +12,13 @@ import type { Script } from './services.ts';
 
 export interface Difference {
   readonly at: number;
-  readonly fact: Fact & { readonly note: string };
+  readonly fact: TargetBehaviour & { readonly note: string };
 }
 
-const fails = (at: number, note: string): Difference => ({ at, fact: { verdict: 'fails', note } });
-const differs = (at: number, note: string): Difference => ({ at, fact: { verdict: 'differs', note } });
+const failsAt = (at: number, note: string): Difference => ({ at, fact: { verdict: 'fails', note } });
+const differsAt = (at: number, note: string): Difference => ({ at, fact: { verdict: 'differs', note } });
 
-const REMOVED: ReadonlySet<string> = new Set([
+const REMOVED_IN_LUA_54: ReadonlySet<string> = new Set([
   'math.mod',
   'string.gfind',
   'table.maxn',
@@ -28,7 +28,7 @@ const REMOVED: ReadonlySet<string> = new Set([
 
 /** Checks a call of a built-in function, given what is known about its arguments. */
 export function differenceInCall(name: string, at: number, values: readonly Value[]): Difference | undefined {
-  if (REMOVED.has(name)) return fails(at, `Lua 5.4 has no ${name}`);
+  if (REMOVED_IN_LUA_54.has(name)) return failsAt(at, `Lua 5.4 has no ${name}`);
   if (name === 'string.format') return differenceInFormat(at, values);
   const isString = ({ likely }: Value): boolean => (likely & TYPE.string) !== 0;
   if ((name !== 'math.max' && name !== 'math.min') || values.length < 2 || !values.some(isString))
@@ -37,8 +37,8 @@ export function differenceInCall(name: string, at: number, values: readonly Valu
     ({ likely, types }) => (likely & TYPE.number) !== 0 && (types & TYPE.string) === 0,
   );
   return isMixed
-    ? fails(at, `${name} of Lua 5.4 cannot compare a number with a string; use tonumber()`)
-    : differs(
+    ? failsAt(at, `${name} of Lua 5.4 cannot compare a number with a string; use tonumber()`)
+    : differsAt(
         at,
         `${name} of Lua 5.4 compares strings alphabetically, and fails for a string and a number; use tonumber()`,
       );
@@ -51,7 +51,7 @@ function differenceInFormat(at: number, [format, ...values]: readonly Value[]): 
       .match(/%[^a-z]*[a-z]/gi) ?? [];
   const truncates = specifiers.some((each, i) => /[dixXoc]$/.test(each) && values[i]?.fraction !== undefined);
   return truncates
-    ? differs(at, "string.format('%d') of Lua 5.4 fails for a number with a fraction; use math.floor()")
+    ? differsAt(at, "string.format('%d') of Lua 5.4 fails for a number with a fraction; use math.floor()")
     : undefined;
 }
 
@@ -61,7 +61,7 @@ export function differencesInSource({ source, start, block }: Script): readonly 
   const checkText = (e: Expression | undefined): void => {
     if (e !== undefined && isFloat(e))
       found.push(
-        differs(
+        differsAt(
           startOf(e),
           "Lua 5.4 writes the result of / and ^ with a decimal point, as in '5.0'; use math.floor() or string.format()",
         ),
@@ -72,24 +72,24 @@ export function differencesInSource({ source, start, block }: Script): readonly 
       for (const side of [node.left, node.right]) checkText(side);
     else if (calledName(node) === 'tostring') checkText((node as Call).args[0]);
     else if (node.kind === 'name' && node.name === 'goto')
-      found.push(fails(node.at, 'goto is a keyword in Lua 5.4'));
+      found.push(failsAt(node.at, 'goto is a keyword in Lua 5.4'));
     else if (node.kind === 'string') {
       const written = source.slice(node.at - start, node.end - start);
       const [odd] = /^['"]/.test(written)
-        ? (written.match(/\\./gs) ?? []).filter((each) => !ESCAPE.test(each))
+        ? (written.match(/\\./gs) ?? []).filter((each) => !LUA_51_ESCAPE_PATTERN.test(each))
         : [];
       if (odd === undefined) return;
       found.push(
         /[xzu]/.test(odd)
-          ? differs(node.at, `${odd} is an escape sequence in Lua 5.4, but a plain letter in 5.1`)
-          : fails(node.at, `${odd} is an invalid escape sequence in Lua 5.4; remove the backslash`),
+          ? differsAt(node.at, `${odd} is an escape sequence in Lua 5.4, but a plain letter in 5.1`)
+          : failsAt(node.at, `${odd} is an invalid escape sequence in Lua 5.4; remove the backslash`),
       );
     }
   });
   return found;
 }
 
-const ESCAPE = /^\\[abfnrtv\\'"\r\n\d]$/;
+const LUA_51_ESCAPE_PATTERN = /^\\[abfnrtv\\'"\r\n\d]$/;
 /** The number of variables and operators to look through. */
 const MAX_DEPTH = 8;
 

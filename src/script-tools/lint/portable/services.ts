@@ -3,13 +3,13 @@
  * class.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { Fact, Target } from '../../../embedded/portable/target/row.ts';
+import type { Target, TargetBehaviour } from '../../../embedded/portable/target/row.ts';
 import { allowsAllKeys, memberRestriction } from '../../../embedded/portable/target/target.ts';
-import { flagsIn } from '../../../embedded/portable/triggered-rules.ts';
+import { parseScriptFlags } from '../../../embedded/portable/triggered-rules.ts';
 import { sha1Hex } from '../../../embedded/scripting/redis-library.ts';
 import type { Report } from '../diagnostic/rule.ts';
 import type { Block } from '../syntax/tree.ts';
-import { Guards } from './guard.ts';
+import { FeatureGuards } from './guard.ts';
 import type { TargetResponse } from './target-response.ts';
 
 export interface Script {
@@ -22,17 +22,17 @@ export interface Script {
   readonly block: Block;
 }
 
-export class Services {
+export class PortabilityContext {
   readonly script: Script;
   readonly report: Report;
   /** The flags in the script's first line. */
   readonly flags: readonly string[];
-  readonly guards: Guards;
+  readonly guards: FeatureGuards;
   /**
    * Whether the script checks the name or version of the server that it runs on. If so, we assume that it has a
    * fallback for any feature that a server lacks.
    */
-  readonly checksServer: boolean;
+  readonly checksServerVersion: boolean;
   readonly #targets: readonly Target[];
   readonly #sha: ByteString;
 
@@ -40,18 +40,21 @@ export class Services {
     this.#targets = targets;
     this.script = script;
     this.report = report;
-    this.flags = flagsIn(script.source);
+    this.flags = parseScriptFlags(script.source);
     this.#sha = sha1Hex(script.source);
-    this.guards = new Guards(script.block);
-    this.checksServer = /\b(?:REDIS|VALKEY|SERVER)_(?:VERSION|NAME)/.test(script.source);
+    this.guards = new FeatureGuards(script.block);
+    this.checksServerVersion = /\b(?:REDIS|VALKEY|SERVER)_(?:VERSION|NAME)/.test(script.source);
   }
 
   /**
    * Collects the targets on which the code at an offset fails or behaves differently. A target is skipped if it never
    * reaches that code because of a feature check, such as `if redis.set_repl then`.
    */
-  ask(at: number, answerOf: (target: Target) => Fact | undefined): readonly TargetResponse[] {
-    const needed = this.guards.neededAt(at);
+  collectResponses(
+    at: number,
+    answerOf: (target: Target) => TargetBehaviour | undefined,
+  ): readonly TargetResponse[] {
+    const needed = this.guards.requiredMembersAt(at);
     return this.#targets.flatMap((target) => {
       if (needed.some((member) => memberRestriction(target, member)?.verdict === 'fails')) return [];
       const fact = answerOf(target);

@@ -1,15 +1,15 @@
 /** Formats how the `--target` services respond to something in a script, for use in a diagnostic. */
-import type { Addition, Fact, Target } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature, Target, TargetBehaviour } from '../../../embedded/portable/target/row.ts';
 
 export interface TargetResponse {
   readonly target: Target;
-  readonly fact: Fact;
+  readonly fact: TargetBehaviour;
 }
 
 /** How each target responds to the code at one offset in a script, such as the error that it returns. */
 export interface PortabilityProblem {
   readonly at: number;
-  readonly answers: readonly TargetResponse[];
+  readonly responses: readonly TargetResponse[];
   readonly fix?: string | undefined;
   /** The key and the command, which replace `<key>` and `<command>` in the targets' error messages. */
   readonly key?: string | undefined;
@@ -17,7 +17,7 @@ export interface PortabilityProblem {
   /** Identifies the underlying problem. Of several diagnostics with the same cause, only one is shown. */
   readonly cause?: string;
   /** Set if the problem is that the targets may be too old for this option or function. */
-  readonly addition?: Addition;
+  readonly addition?: AddedFeature;
 }
 
 export function failsOnAny(answers: readonly TargetResponse[]): boolean {
@@ -27,9 +27,9 @@ export function failsOnAny(answers: readonly TargetResponse[]): boolean {
 /** Builds a diagnostic's message from the problem, how each target responds to it, and the suggested fix. */
 export function describeResponses(
   problem: string,
-  { answers, fix, key = '...', command = '' }: PortabilityProblem,
+  { responses, fix, key = '...', command = '' }: PortabilityProblem,
 ): string {
-  const text = answers
+  const text = responses
     .map(formatResponse)
     .join('; ')
     .replaceAll('<key>', () => key)
@@ -44,8 +44,8 @@ function formatResponse({ target, fact }: TargetResponse): string {
   // Vendors' documentation and users' reports may be outdated, so show their date.
   const isOld = (kind === 'page' || kind === 'thread') && date !== 'undated';
   const name = isOld
-    ? `${target.text} (${kind === 'page' ? 'documented' : 'reported'} in ${date})`
-    : target.text;
+    ? `${target.displayName} (${kind === 'page' ? 'documented' : 'reported'} in ${date})`
+    : target.displayName;
   if (verdict === 'differs' || verdict === 'unknown') return `${name}: ${note}`;
   const place =
     verdict === 'some-nodes' ? ' on some nodes, unless the key shares a hash tag with one in KEYS' : '';

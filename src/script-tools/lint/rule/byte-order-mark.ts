@@ -6,14 +6,14 @@ export const BYTE_ORDER_MARK = warning(
   'a file with a byte-order mark or in UTF-16, which Redis cannot compile if you send it unchanged',
 );
 
-export const UTF8_MARK = '\xef\xbb\xbf';
+export const UTF8_BOM = '\xef\xbb\xbf';
 
 export function stripByteOrderMark(source: ByteString): ByteString {
-  return source.startsWith(UTF8_MARK) ? bytes(source.slice(UTF8_MARK.length)) : source;
+  return source.startsWith(UTF8_BOM) ? bytes(source.slice(UTF8_BOM.length)) : source;
 }
 
 export function checkByteOrderMark(source: ByteString, report: Report): void {
-  if (source.startsWith(UTF8_MARK))
+  if (source.startsWith(UTF8_BOM))
     report(
       'byte-order-mark',
       0,

@@ -6,8 +6,8 @@ import { readSyntax } from '../../../embedded/core/command/syntax.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
 import { displayName, usageOf } from '../diagnostic/usage.ts';
 import { type CallArgument, type CallArguments, spellingFix } from '../value/call-argument.ts';
-import type { Settings } from '../value/frame.ts';
-import { type Expected, findConflict, findMismatch, type Mismatch } from '../value/syntax-match.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
+import { type ExpectedType, findConflict, findMismatch, type Mismatch } from '../value/syntax-match.ts';
 import { checkUnpacked } from './empty-list.ts';
 import { checkFractionArgument } from './fraction-argument.ts';
 import { reportTooNewOption } from './too-new.ts';
@@ -26,11 +26,11 @@ export function checkCommandArguments(
   command: Command,
   request: CallArguments,
   at: number,
-  around: Pick<Settings, 'report' | 'target' | 'validRequests'>,
+  around: Pick<AnalysisSettings, 'report' | 'target' | 'validRequests'>,
 ): boolean {
-  const { words, isOpen } = request;
+  const { words, mayHaveMore } = request;
   const isTooMany = command.arity > 0 && words.length > command.arity;
-  const isCountRight = isOpen ? !isTooMany : fitsArity(command.arity, words.length);
+  const isCountRight = mayHaveMore ? !isTooMany : fitsArity(command.arity, words.length);
   if (!isCountRight) {
     const few = words.length < Math.abs(command.arity) ? 'few' : 'many';
     around.report('command-arguments', at, `too ${few} arguments; expected ${usageOf(command)}`);
@@ -41,9 +41,9 @@ export function checkCommandArguments(
   if (command.syntax === '') return true;
   const args = words.slice(command.fullName.includes('|') ? 2 : 1);
   const syntax = readSyntax(command);
-  const matching = { isOpen, target: around.target };
+  const matching = { mayHaveMore, target: around.target };
   const texts = args.map(({ text }) => text);
-  const shape = JSON.stringify([command.fullName, isOpen, texts]);
+  const shape = JSON.stringify([command.fullName, mayHaveMore, texts]);
   const mismatch = around.validRequests?.has(shape) ? undefined : findMismatch(syntax, texts, matching);
   if (mismatch === undefined) around.validRequests?.add(shape);
   if (mismatch === undefined) {
@@ -65,7 +65,7 @@ export function checkCommandArguments(
   return false;
 }
 
-const TYPE_TEXT: Partial<Record<Expected, string>> = {
+const DESCRIPTION_BY_TYPE: Partial<Record<ExpectedType, string>> = {
   integer: 'an integer',
   positive: 'a positive integer',
   double: 'a number',
@@ -74,16 +74,16 @@ const TYPE_TEXT: Partial<Record<Expected, string>> = {
 function reportMismatch(
   command: Command,
   {
-    wanted,
-    options,
+    expected,
+    validOptions,
     wrong,
     at,
   }: Mismatch & { readonly wrong: CallArgument | undefined; readonly at: number },
   report: Report,
 ): void {
   const name = displayName(command.fullName);
-  const type = TYPE_TEXT[wanted.type];
-  const meant = wrong?.text === undefined ? undefined : nearestName(wrong.text, options);
+  const type = DESCRIPTION_BY_TYPE[expected.type];
+  const meant = wrong?.text === undefined ? undefined : nearestName(wrong.text, validOptions);
   const unsupported = findUnsupportedForm(name, wrong?.text ?? '');
   if (unsupported !== undefined) reportUnsupported(`${name} ${wrong?.text}`, { ...unsupported, at }, report);
   else if (wrong === undefined)
@@ -92,7 +92,7 @@ function reportMismatch(
     report(
       'command-arguments',
       at,
-      `the ${wanted.name} argument of ${name} must be ${type}, not '${wrong.text}'`,
+      `the ${expected.name} argument of ${name} must be ${type}, not '${wrong.text}'`,
     );
   else if (meant === undefined)
     report(

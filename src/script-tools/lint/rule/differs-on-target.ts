@@ -6,7 +6,7 @@ import type { Command } from '../../../embedded/core/command/command.ts';
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { warning } from '../diagnostic/rule.ts';
 import type { Difference } from '../portable/lua-54.ts';
-import type { Services } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/services.ts';
 import { describeResponses, type PortabilityProblem } from '../portable/target-response.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
@@ -17,56 +17,57 @@ export const DIFFERS_ON_TARGET = warning(
 );
 
 /** Commands whose arguments after the key are numbers. */
-const TAKES_NUMBERS = /expire(?:at)?$|^(?:in|de)crby$/;
+const NUMERIC_COMMAND_PATTERN = /expire(?:at)?$|^(?:in|de)crby$/;
 
 /** Commands whose arguments after the key are hash fields and values. */
-const TAKES_FIELDS = /^h(?!ello)/;
+const HASH_FIELD_COMMAND_PATTERN = /^h(?!ello)/;
 
 /** Reports a command or function that no target is known to reject, but that doesn't work the same on all of them. */
 export function reportDifference(
   subject: string,
   portabilityProblem: PortabilityProblem,
-  services: Services,
+  services: PortabilityContext,
 ): void {
   report(`${subject} may behave differently on your target`, portabilityProblem, services);
 }
 
 /** Reports code that Lua 5.4 runs differently, on the targets that use that version. */
-export function reportLuaDifference({ at, fact }: Difference, services: Services): void {
+export function reportLuaDifference({ at, fact }: Difference, services: PortabilityContext): void {
   const names = services
-    .ask(at, (target) => (target.runsLua54 ? fact : undefined))
-    .map(({ target }) => target.text);
+    .collectResponses(at, (target) => (target.runsLua54 ? fact : undefined))
+    .map(({ target }) => target.displayName);
   if (names.length > 0)
     services.report('differs-on-target', at, `on ${names.join(' and ')}, ${fact.note}`, { inLua54: fact });
 }
 
 /** Reports a script that uses no keys, on targets that require at least one. */
-export function checkKeylessCall(keys: ArgumentUsage | undefined, services: Services): void {
+export function checkKeylessCall(keys: ArgumentUsage | undefined, services: PortabilityContext): void {
   const { source, start: at } = services.script;
-  const usesKeys = keys !== undefined && (keys.isOpen || keys.positions.size > 0);
+  const usesKeys = keys !== undefined && (keys.isUsedDynamically || keys.firstUseByIndex.size > 0);
   if (usesKeys || source.includes(PLACEHOLDER_NAME)) return;
-  const answers = services.ask(at, (target) => target.rules['keyless-call']);
+  const responses = services.collectResponses(at, (target) => target.rules['keyless-call']);
   const problem = 'this script uses no keys, but your target may require at least one';
-  report(problem, { at, answers, fix: suggestFix('keyless-call') }, services);
+  report(problem, { at, responses, fix: suggestFix('keyless-call') }, services);
 }
 
 /** Finds numbers and hash fields that are passed in KEYS. A cluster hashes them like key names, usually to another slot. */
-export class ValuesInKeys {
-  readonly #services: Services;
+export class ValuesInKeysCheck {
+  readonly #services: PortabilityContext;
   /** The positions in KEYS that commands use as keys. */
-  readonly #usedKeys = new Set<number | undefined>();
+  readonly #usedKeyPositions = new Set<number | undefined>();
   /** The arguments of hash commands, other than their keys. */
-  readonly #fields: CallArgument[] = [];
+  readonly #hashFieldArguments: CallArgument[] = [];
 
-  constructor(services: Services) {
+  constructor(services: PortabilityContext) {
     this.#services = services;
   }
 
   checkCommand({ fullName }: Command, request: CallArguments, keys: readonly CallArgument[]): void {
-    for (const { value } of keys) this.#usedKeys.add(positionInKeys(value));
+    for (const { value } of keys) this.#usedKeyPositions.add(positionInKeys(value));
     const others = request.words.filter((word) => !keys.includes(word));
-    if (TAKES_NUMBERS.test(fullName)) for (const { value, at } of others) this.checkNumber(value, at);
-    if (TAKES_FIELDS.test(fullName)) this.#fields.push(...others);
+    if (NUMERIC_COMMAND_PATTERN.test(fullName))
+      for (const { value, at } of others) this.checkNumber(value, at);
+    if (HASH_FIELD_COMMAND_PATTERN.test(fullName)) this.#hashFieldArguments.push(...others);
   }
 
   checkNumber(value: Value, at: number): void {
@@ -77,24 +78,24 @@ export class ValuesInKeys {
    * Reports KEYS entries that are used as hash fields or values. This runs after the whole script has been analysed,
    * because a later command may also use the entry as a key.
    */
-  end(): void {
-    for (const { value, at } of this.#fields) {
+  reportHashFields(): void {
+    for (const { value, at } of this.#hashFieldArguments) {
       const position = positionInKeys(value);
-      if (!this.#usedKeys.has(position)) this.#report(position, at, 'a hash field or value');
+      if (!this.#usedKeyPositions.has(position)) this.#report(position, at, 'a hash field or value');
     }
   }
 
   #report(position: number | undefined, at: number, what: string): void {
     if (position === undefined) return;
-    const answers = this.#services.ask(at, (target) => target.rules['several-slots']);
+    const responses = this.#services.collectResponses(at, (target) => target.rules['several-slots']);
     const problem = `KEYS[${position}] is used as ${what}, but your target treats it as a key, probably in another hash slot`;
-    report(problem, { at, answers, fix: 'pass it in ARGV' }, this.#services);
+    report(problem, { at, responses, fix: 'pass it in ARGV' }, this.#services);
   }
 }
 
-function report(problem: string, portabilityProblem: PortabilityProblem, services: Services): void {
-  const { at, answers, cause, addition } = portabilityProblem;
-  if (answers.length > 0)
+function report(problem: string, portabilityProblem: PortabilityProblem, services: PortabilityContext): void {
+  const { at, responses, cause, addition } = portabilityProblem;
+  if (responses.length > 0)
     services.report('differs-on-target', at, describeResponses(problem, portabilityProblem), {
       cause,
       addition,
@@ -102,6 +103,6 @@ function report(problem: string, portabilityProblem: PortabilityProblem, service
 }
 
 /** Returns `n` if the value is `KEYS[n]`, unchanged. */
-function positionInKeys({ word, sources, isMade }: Value): number | undefined {
-  return sources === SOURCE.keys && isMade !== true ? word?.position : undefined;
+function positionInKeys({ word, sources, isComputed }: Value): number | undefined {
+  return sources === SOURCE.keys && isComputed !== true ? word?.position : undefined;
 }

@@ -14,14 +14,14 @@ export const EMPTY_LIST = warning(
 /** Checks calls such as `redis.call('DEL', unpack(list))`. */
 export function checkEmptyList(lists: readonly PossiblyEmptyArray[], uses: TreeIndex, report: Report): void {
   for (const list of lists.flatMap(({ unpacked }) => unpacked)) {
-    const unpack = uses.around(list);
-    const request = requestIn(uses.around(unpack));
+    const unpack = uses.parentOf(list);
+    const request = requestIn(uses.parentOf(unpack));
     const command = commandTable.get(request?.name ?? '');
     const last = request?.args.at(-1);
     if (request === undefined || command === undefined || last === undefined || last !== unpack) continue;
     // If the array is a command's reply, the value analysis may report the same problem. Use the same offset as that
     // analysis, so that the two reports are merged into one diagnostic.
-    const at = isRequest(list.variable?.initial) ? last.at : list.at;
+    const at = isRequest(list.variable?.initializer) ? last.at : list.at;
     checkUnpacked(command, { at, count: request.args.length }, report);
   }
 }

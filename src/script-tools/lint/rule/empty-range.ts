@@ -3,8 +3,15 @@
  * the expressions and the variable names.
  */
 import { type Report, warning } from '../diagnostic/rule.ts';
-import { lastName } from '../syntax/json.ts';
-import { isSame, keySuffixOf, type Request, rangeOptions, resolved, textOf } from '../syntax/request.ts';
+import { lastFieldName } from '../syntax/json.ts';
+import {
+  isSame,
+  keySuffixOf,
+  type Request,
+  rangeOptions,
+  resolveVariable,
+  textOf,
+} from '../syntax/request.ts';
 import { hasWord } from '../syntax/split-name.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
@@ -34,7 +41,7 @@ export function checkEmptyRange({ name, args }: Request, report: Report): void {
     const isLex = name.includes('lex') || options.includes('BYLEX');
     const [low, high] = isDown ? [last, first] : [first, last];
     const advice = `${name.toUpperCase()} takes the ${isDown ? 'highest' : 'lowest'} ${isLex ? 'member' : 'score'} first`;
-    if (isLex ? isLexRangeReversed(low, high) : isEmpty(scoreOf(low), scoreOf(high)))
+    if (isLex ? isLexRangeReversed(low, high) : isEmptyScoreRange(scoreOf(low), scoreOf(high)))
       report('empty-range', first.at, `this range is always empty; ${advice}`);
     else if (looksReversed(low, high) || isReversedByName(low, high))
       report('empty-range', first.at, `the bounds of this range look reversed; ${advice}`);
@@ -66,7 +73,7 @@ function describeEmptyIndexRange(first: Expression, last: Expression): string | 
  * Whether a score range is empty. A range with a minimum of +inf or a maximum of -inf counts as empty even if its other
  * bound is unknown (NaN).
  */
-const isEmpty = (low: number, high: number): boolean =>
+const isEmptyScoreRange = (low: number, high: number): boolean =>
   low > high || (low !== high && (low === Number.POSITIVE_INFINITY || high === Number.NEGATIVE_INFINITY));
 
 /** Returns a constant score, or NaN if the expression isn't one. */
@@ -96,7 +103,7 @@ function looksReversed(low: Expression, high: Expression): boolean {
   return (
     firstOperatorAfter(high, low) === '+' ||
     firstOperatorAfter(low, high) === '-' ||
-    isReversedWithOffset(resolved(low), resolved(high))
+    isReversedWithOffset(resolveVariable(low), resolveVariable(high))
   );
 }
 
@@ -112,7 +119,7 @@ function isReversedWithOffset(low: Expression, high: Expression): boolean {
  * `now` and `sum` is `now - window + 1`.
  */
 function firstOperatorAfter(start: Expression, sum: Expression): string | undefined {
-  const e = resolved(sum);
+  const e = resolveVariable(sum);
   // Look inside a clamped upper bound, such as `math.min(first + 99, last)`.
   if (calledName(e) === 'math.min')
     return (e as Call).args.some((arg) => firstOperatorAfter(start, arg) === '+') ? '+' : undefined;
@@ -126,6 +133,6 @@ function firstOperatorAfter(start: Expression, sum: Expression): string | undefi
  */
 function isReversedByName(low: Expression, high: Expression): boolean {
   const has = (e: Expression, word: RegExp): boolean =>
-    !(e.kind === 'name' && e.variable?.assignments.length) && hasWord(lastName(e), word);
+    !(e.kind === 'name' && e.variable?.assignmentOffsets.length) && hasWord(lastFieldName(e), word);
   return has(low, /^(?:max|high|upper|end|stop|until|to)$/i) && has(high, /^(?:min|low|lower|start|from)$/i);
 }

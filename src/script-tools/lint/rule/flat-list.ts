@@ -1,6 +1,6 @@
 /** Reports access to a named field of a flat array reply, such as that of HGETALL. */
 import { type Report, warning } from '../diagnostic/rule.ts';
-import { FORM, REPLY_FIELDS, type Value } from '../value/value.ts';
+import { REPLY_FIELDS, REPLY_FORM, type Value } from '../value/value.ts';
 
 export const FLAT_LIST = warning(
   'a named field of a reply that is a flat array, such as the reply of HGETALL',
@@ -22,13 +22,13 @@ export function reportFlatList(
  * Checks a field access on an array reply from `redis.pcall`. The reply may be an error table instead of an array, so
  * fields such as `err` are fine.
  */
-export function checkCaughtList(
-  { command, form }: Value,
+export function checkPcallArrayField(
+  { command, replyForm }: Value,
   { constant: field }: Value,
   at: number,
   report: Report,
 ): void {
-  const isList = command !== undefined && form === (FORM.list | FORM.error);
+  const isList = command !== undefined && replyForm === (REPLY_FORM.list | REPLY_FORM.error);
   if (isList && typeof field === 'string' && !REPLY_FIELDS.has(field))
     reportFlatList({ list: 'this reply', field }, at, report);
 }

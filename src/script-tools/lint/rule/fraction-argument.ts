@@ -30,7 +30,7 @@ export function checkFractionArgument(
   if (args.every(({ value }) => value.fraction === undefined)) return;
   const samples = args.map(({ text, value }) => text ?? (value.fraction && SAMPLE_FRACTION));
   const mismatch = findMismatch(readSyntax(command), samples, matching);
-  const isWhole = mismatch?.wanted.type === 'integer' || mismatch?.wanted.type === 'positive';
+  const isWhole = mismatch?.expected.type === 'integer' || mismatch?.expected.type === 'positive';
   const word = isWhole ? args[mismatch.index] : undefined;
   if (word === undefined) return;
   const advice = 'round it with math.floor(...) or math.ceil(...)';
@@ -39,7 +39,8 @@ export function checkFractionArgument(
     word.at,
     `${displayName(command.fullName)} requires an integer, but this value may have a fractional part; ${advice}`,
     {
-      fix: word.written && wrap('Round down with math.floor', spanOf(word.written), ['math.floor(', ')']),
+      fix:
+        word.expression && wrap('Round down with math.floor', spanOf(word.expression), ['math.floor(', ')']),
     },
   );
 }

@@ -3,7 +3,7 @@
 import { insert } from '../diagnostic/fix.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 
 export const GLOBAL_WRITE = error('an assignment to a global or to a read-only table');
 
@@ -11,9 +11,9 @@ export const GLOBAL_WRITE = error('an assignment to a global or to a read-only t
 export function checkGlobalWrite(
   name: string,
   at: number,
-  { declared, report }: Pick<Settings, 'declared' | 'report'>,
+  { declaredGlobals, report }: Pick<AnalysisSettings, 'declaredGlobals' | 'report'>,
 ): void {
-  if (!declared.has(name) && !name.includes(PLACEHOLDER_NAME))
+  if (!declaredGlobals.has(name) && !name.includes(PLACEHOLDER_NAME))
     report(
       'global-write',
       at,

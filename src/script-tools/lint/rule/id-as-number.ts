@@ -3,7 +3,7 @@
  * writes only 14 digits.
  */
 import { type Report, warning } from '../diagnostic/rule.ts';
-import { isDecoded, isDecodedField, isEncoded, lastName } from '../syntax/json.ts';
+import { isDecodedField, isJsonDecodeCall, isJsonEncoded, lastFieldName } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, type TreeIndex } from '../syntax/variable-use.ts';
@@ -11,7 +11,7 @@ import { calledName, type TreeIndex } from '../syntax/variable-use.ts';
 export const ID_AS_NUMBER = warning('an ID converted to a number and back, which keeps only 15 digits');
 
 /** Matches names such as `userId`, `order_id` and `jid`, but not `paid`. */
-const isId = (name = ''): boolean =>
+const isIdName = (name = ''): boolean =>
   /[a-z]I[dD]$|(?:^|_)ID$|id$/.test(name) && !/(?:[Vv]al|[Pp]a|[Vv]o|B|Gr|M|(?:^|_)(?:b|gr|m))id$/.test(name);
 
 export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report: Report): void {
@@ -20,14 +20,14 @@ export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report:
     const [from] = call.args;
     const isText = called === 'tostring' && isDecodedField(from);
     if (call.args.length !== 1 || (called !== 'tonumber' && called !== 'cjson.decode' && !isText)) continue;
-    const variable = uses.variableWith(call);
+    const variable = uses.variableInitializedBy(call);
     const isWritten =
       variable === undefined
-        ? [lastName(from), uses.fieldFor(call)].some(isId) && isConvertedToString(call, uses)
-        : isId(variable.name) &&
+        ? [lastFieldName(from), uses.fieldNameFor(call)].some(isIdName) && isConvertedToString(call, uses)
+        : isIdName(variable.name) &&
           !isUsedAsCounter(variable, uses) &&
-          !(isDecoded(call) && isTable(variable, uses)) &&
-          uses.of(variable).some((name) => isConvertedToString(name, uses));
+          !(isJsonDecodeCall(call) && isTable(variable, uses)) &&
+          uses.usesOf(variable).some((name) => isConvertedToString(name, uses));
     if (isWritten)
       report(
         'id-as-number',
@@ -39,8 +39,10 @@ export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report:
 
 /** Whether a value is converted to a string: passed to a command, concatenated or encoded as JSON. */
 function isConvertedToString(e: Expression, uses: TreeIndex): boolean {
-  const around = uses.around(e);
-  return isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isEncoded(e, uses);
+  const around = uses.parentOf(e);
+  return (
+    isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isJsonEncoded(e, uses)
+  );
 }
 
 /**
@@ -48,8 +50,8 @@ function isConvertedToString(e: Expression, uses: TreeIndex): boolean {
  * a long ID.
  */
 function isUsedAsCounter(variable: Variable, uses: TreeIndex): boolean {
-  return uses.of(variable).some((name: Name) => {
-    const around = uses.around(name);
+  return uses.usesOf(variable).some((name: Name) => {
+    const around = uses.parentOf(name);
     return around?.kind === 'binary' && /^[-+*/%<>]/.test(around.operator);
   });
 }
@@ -59,8 +61,8 @@ function isUsedAsCounter(variable: Variable, uses: TreeIndex): boolean {
  * has a name such as `byId`.
  */
 function isTable(variable: Variable, uses: TreeIndex): boolean {
-  return uses.of(variable).some((name) => {
-    const around = uses.around(name);
+  return uses.usesOf(variable).some((name) => {
+    const around = uses.parentOf(name);
     return (around?.kind === 'index' && around.object === name) || /^i?pairs$/.test(calledName(around) ?? '');
   });
 }

@@ -3,12 +3,12 @@ import { optional, type Report } from '../diagnostic/rule.ts';
 import {
   constantInitializer,
   decodedVariables,
-  isDecoded,
   isDecodedField,
-  lastName,
+  isJsonDecodeCall,
+  lastFieldName,
 } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
-import type { Call, Expression, Operation } from '../syntax/tree.ts';
+import type { BinaryOperation, Call, Expression } from '../syntax/tree.ts';
 import { calledName, memberName, type TreeIndex } from '../syntax/variable-use.ts';
 import { type AncestorNode, walk } from '../syntax/walk.ts';
 
@@ -22,9 +22,9 @@ export function checkJsonNull(uses: TreeIndex, report: Report): void {
   for (const comparison of uses.nodes.filter(isEquality)) {
     const { at, left, right } = comparison;
     if (right.kind !== 'nil') continue;
-    const isWhole = isDecoded(constantInitializer(left)) || isDecodedValue(left, decoded);
+    const isWhole = isJsonDecodeCall(constantInitializer(left)) || isDecodedValue(left, decoded);
     if (!(isWhole || isDecodedField(left, decoded)) || handlesJsonNull(comparison, uses)) continue;
-    const name = lastName(left);
+    const name = lastFieldName(left);
     const shown = name === undefined ? 'the field' : `'${name}'`;
     if (isWhole)
       report(
@@ -46,16 +46,16 @@ export function checkJsonNull(uses: TreeIndex, report: Report): void {
  * don't count, because those may really return nil.
  */
 const isDecodedValue = (e: Expression, decoded: ReadonlySet<unknown>): boolean =>
-  e.kind === 'name' && decoded.has(e.variable) && e.variable?.initial === undefined;
+  e.kind === 'name' && decoded.has(e.variable) && e.variable?.initializer === undefined;
 
-const isEquality = (node: AncestorNode): node is Operation =>
+const isEquality = (node: AncestorNode): node is BinaryOperation =>
   node.kind === 'binary' && (node.operator === '==' || node.operator === '~=');
 
 /**
  * Whether the comparison is safe: the same condition also tests for `cjson.null` or calls `type`, or the script assigns
  * the field itself.
  */
-function handlesJsonNull(comparison: Operation, uses: TreeIndex): boolean {
+function handlesJsonNull(comparison: BinaryOperation, uses: TreeIndex): boolean {
   let condition: AncestorNode = comparison;
   for (const around of uses.ancestorsOf(comparison)) {
     if (around.kind !== 'binary' && around.kind !== 'group') break;
@@ -64,7 +64,7 @@ function handlesJsonNull(comparison: Operation, uses: TreeIndex): boolean {
   let isFound = false;
   walk(condition, (node) => {
     const isType =
-      calledName(node) === 'type' && lastName((node as Call).args[0]) === lastName(comparison.left);
+      calledName(node) === 'type' && lastFieldName((node as Call).args[0]) === lastFieldName(comparison.left);
     isFound ||= isType || (isEquality(node) && memberName(node.right) === 'cjson.null');
   });
   return (

@@ -4,11 +4,11 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { Functions } from '../../../embedded/scripting/function/functions.ts';
+import { FunctionRegistry } from '../../../embedded/scripting/function/functions.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import type { LineIndex } from '../diagnostic/position.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
-import { NO_HOST } from '../sandbox/globals.ts';
+import { STUB_HOST } from '../sandbox/globals.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 
 export const LIBRARY = error('a function library that `FUNCTION LOAD` rejects');
@@ -22,13 +22,16 @@ export function checkLibrary(
   // those with placeholders for text that the application inserts at run time.
   if (/\bserver\s*\./.test(source) || source.includes(PLACEHOLDER_NAME)) return;
   try {
-    new Functions(NO_HOST, new Random(), { acceptsKeyLocking: () => acceptsKeyLocking }).load(source, {
-      replace: false,
-    });
+    new FunctionRegistry(STUB_HOST, new Random(), { acceptsKeyLocking: () => acceptsKeyLocking }).load(
+      source,
+      {
+        replace: false,
+      },
+    );
   } catch (failure) {
     if (!(failure instanceof ErrorReply)) throw failure;
     const { 1: line, 2: message = failure.text } = /user_function:(\d+): (.*)$/s.exec(failure.text) ?? [];
-    const at = line === undefined ? findOnlyRegistration(source) : places.startOf(Number(line));
+    const at = line === undefined ? findOnlyRegistration(source) : places.firstNonBlankOffset(Number(line));
     report('library', at, message.replace(/^ERR (Error registering functions: (ERR )?)?/, ''));
   }
 }

@@ -46,8 +46,8 @@ function checkReply(call: Call, uses: TreeIndex, report: Report): void {
   const command = commandTable.get(requestIn(call)?.name ?? '');
   const isWrite = command !== undefined && mayWrite(command);
   const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { uses, isWrite });
-  const variable = uses.variableFor(call);
-  const names = variable === undefined ? [] : uses.of(variable);
+  const variable = uses.constantInitializedBy(call);
+  const names = variable === undefined ? [] : uses.usesOf(variable);
   const isLost = variable === undefined ? isBlind(call) : names.length > 0 && names.every(isBlind);
   if (isLost)
     report(
@@ -62,7 +62,7 @@ function checkReply(call: Call, uses: TreeIndex, report: Report): void {
 function checkPcall(call: Call, uses: TreeIndex, report: Report): void {
   const [callee, command] = call.args;
   const isSafe = command?.kind === 'string' && HARMLESS_COMMANDS.test(command.value.toLowerCase());
-  const around = uses.around(call);
+  const around = uses.parentOf(call);
   if (callee === undefined || isSafe || around === undefined) return;
   // A bare `pcall(…)` statement is how a script ignores an error on purpose.
   if (around.kind !== 'local' || around.values.length !== 1 || !isStatusUnchecked(around.variables, uses))
@@ -75,8 +75,8 @@ function checkPcall(call: Call, uses: TreeIndex, report: Report): void {
 }
 
 function isStatusUnchecked([ok, result]: readonly Variable[], uses: TreeIndex): boolean {
-  if (ok === undefined || ok.reads > 0 || result === undefined || result.reads === 0) return false;
-  return uses.of(result).every((each) => calledName(uses.around(each)) !== 'type');
+  if (ok === undefined || ok.readCount > 0 || result === undefined || result.readCount === 0) return false;
+  return uses.usesOf(result).every((each) => calledName(uses.parentOf(each)) !== 'type');
 }
 
 /**
@@ -88,7 +88,7 @@ function treatsErrorAsValue(
   e: Expression,
   how: { readonly uses: TreeIndex; readonly isWrite: boolean },
 ): boolean {
-  const around = how.uses.around(e);
+  const around = how.uses.parentOf(e);
   switch (around?.kind) {
     case 'call':
       return 'call' in around || ERROR_UNAWARE_FUNCTIONS.test(calledName(around) ?? '');

@@ -4,8 +4,8 @@ import {
   areMutuallyExclusive,
   type Branch,
   enclosingBranches,
+  hasReturn,
   outcomeImplying,
-  returns,
 } from '../syntax/branch.ts';
 import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Block, Expression } from '../syntax/tree.ts';
@@ -13,9 +13,9 @@ import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/var
 
 export const LOST_EXPIRY = warning('a SET that removes a TTL which the script has set or read');
 
-const SETS_TTL = /^(?:p?expire(?:at)?|p?setex|getex)$/;
-const READS_TTL = /^p?(?:ttl|expiretime)$/;
-export const REMOVES = /^(?:del|unlink|getdel|rename)$/;
+const TTL_SETTING_COMMANDS = /^(?:p?expire(?:at)?|p?setex|getex)$/;
+const TTL_READING_COMMANDS = /^p?(?:ttl|expiretime)$/;
+export const KEY_REMOVING_COMMANDS = /^(?:del|unlink|getdel|rename)$/;
 const TTL_OPTIONS = new Set(['EX', 'PX', 'EXAT', 'PXAT', 'KEEPTTL']);
 
 /** Whether this is a SET that removes the TTL. Returns undefined if that depends on run-time values. */
@@ -29,7 +29,7 @@ function isPlainSet({ name, args }: Request): boolean | undefined {
 
 /** Whether a command sets a TTL on its key, or may do so. */
 export const setsTtl = (request: Request): boolean =>
-  SETS_TTL.test(request.name) || (request.name === 'set' && isPlainSet(request) !== true);
+  TTL_SETTING_COMMANDS.test(request.name) || (request.name === 'set' && isPlainSet(request) !== true);
 
 /** Reports a SET without a TTL if the script has set or read that key's TTL, and doesn't set it again. */
 export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, report: Report): void {
@@ -47,10 +47,10 @@ export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, r
     if (after.some((end) => setsTtlLater(end, request, uses))) continue;
     if (ends.some((end) => omitsTtlOnPurpose(end, request, uses)) || isRequestedByCaller(request, uses))
       continue;
-    const isNew = before.some(({ name }) => REMOVES.test(name));
+    const isNew = before.some(({ name }) => KEY_REMOVING_COMMANDS.test(name));
     const isLost =
       before.some(setsTtl) ||
-      (ends.length === 0 && ofKey.some(({ name }) => READS_TTL.test(name))) ||
+      (ends.length === 0 && ofKey.some(({ name }) => TTL_READING_COMMANDS.test(name))) ||
       overwritesExistingKey(request, ends, uses);
     if (isLost && !isNew)
       report(
@@ -75,7 +75,7 @@ function isRequestedByCaller({ call }: Request, uses: TreeIndex): boolean {
   const [branch] = enclosingBranches(call, uses);
   const test = branch?.clause?.condition;
   const condition = test?.kind === 'binary' && test.operator === 'and' ? test.right : test;
-  const isAll = branch?.block.statements.length === 1 && branch.statement.otherwise !== undefined;
+  const isAll = branch?.block.statements.length === 1 && branch.statement.elseBlock !== undefined;
   return isAll && condition?.kind === 'index' && condition.key.kind === 'string';
 }
 
@@ -96,7 +96,7 @@ export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request,
     inputsOf(e).some((part) => times.some((time) => isSame(part, time)));
   const isWithout = ({ statement, clause }: Branch): boolean =>
     statement.clauses.some((each) => {
-      const outcome = outcomeImplying(each.condition, (e) => presenceOf(e, isTime));
+      const outcome = outcomeImplying(each.condition, (e) => outcomeImplyingPresence(e, isTime));
       if (outcome !== undefined) return outcome !== (each === clause);
       // We don't recognise this condition. Assume that omitting the TTL is deliberate if the condition involves the TTL
       // value, and the same `if` contains the command that sets the TTL.
@@ -105,7 +105,7 @@ export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request,
       );
     });
   const isInstead = ({ statement, block }: Branch): boolean =>
-    returns(block) && statement.clauses.some(({ condition }) => isTime(condition));
+    hasReturn(block) && statement.clauses.some(({ condition }) => isTime(condition));
   return enclosingBranches(plain.call, uses).some(isWithout) || enclosingBranches(call, uses).some(isInstead);
 }
 
@@ -113,7 +113,7 @@ export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request,
  * Returns which result of a test implies that a value is set: true for `ttl > 0`, false for `ttl == 0`, and undefined
  * if we can't tell.
  */
-function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean | undefined {
+function outcomeImplyingPresence(e: Expression, isValue: (e: Expression) => boolean): boolean | undefined {
   // A helper such as `is_nil(ttl)` could test for presence or for absence.
   if (e.kind === 'call' && isCallOfLocalFunction(e)) return undefined;
   if (e.kind !== 'binary') return isValue(e) ? true : undefined;
@@ -128,7 +128,10 @@ function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean
 function inputsOf(value: Expression): readonly Expression[] {
   switch (value.kind) {
     case 'name':
-      return [value, ...(value.variable?.initial === undefined ? [] : inputsOf(value.variable.initial))];
+      return [
+        value,
+        ...(value.variable?.initializer === undefined ? [] : inputsOf(value.variable.initializer)),
+      ];
     case 'index':
       return [value];
     case 'binary':
@@ -151,14 +154,14 @@ function overwritesExistingKey(
   uses: TreeIndex,
 ): boolean {
   const isThere = (condition: Expression): boolean | undefined =>
-    outcomeImplying(condition, (e) => existenceOf(e, key));
+    outcomeImplying(condition, (e) => outcomeImplyingExistence(e, key));
   const isMade = (block: Block | undefined): boolean =>
     ends.some((end) => [...uses.ancestorsOf(end.call)].includes(block as Block));
   const isOtherBranch = enclosingBranches(call, uses).some(({ statement, clause }) => {
     const [first, ...others] = statement.clauses;
     if (first === undefined || others.length > 0) return false;
     return (
-      isThere(first.condition) === (clause === first) && isMade(clause ? statement.otherwise : first.block)
+      isThere(first.condition) === (clause === first) && isMade(clause ? statement.elseBlock : first.block)
     );
   });
   const isBefore = (block: Block): boolean =>
@@ -167,7 +170,7 @@ function overwritesExistingKey(
       return (
         clause !== undefined &&
         isThere(clause.condition) === false &&
-        returns(clause.block) &&
+        hasReturn(clause.block) &&
         isMade(clause.block)
       );
     });
@@ -175,7 +178,7 @@ function overwritesExistingKey(
 }
 
 /** Returns which result of a test (true or false) implies that the key exists, or undefined if neither does. */
-function existenceOf(e: Expression, key: Expression | undefined): boolean | undefined {
+function outcomeImplyingExistence(e: Expression, key: Expression | undefined): boolean | undefined {
   if (e.kind !== 'binary') return isReplyOf(e, key, 'get') ? true : undefined;
   if (e.operator !== '==' && e.operator !== '~=') return undefined;
   const isEqual = e.operator === '==';
@@ -191,6 +194,6 @@ function existenceOf(e: Expression, key: Expression | undefined): boolean | unde
 
 /** Whether an expression is the reply of this command for this key. */
 function isReplyOf(e: Expression, key: Expression | undefined, command: string): boolean {
-  const request = requestIn(e.kind === 'name' ? e.variable?.initial : e);
+  const request = requestIn(e.kind === 'name' ? e.variable?.initializer : e);
   return request?.name === command && isSame(request.args[0], key);
 }

@@ -12,20 +12,20 @@ export const MISSING_ARGUMENT = warning('a call that passes fewer keys or argume
  */
 export interface CallSite {
   /** `file:line`, for messages. */
-  readonly place: string;
+  readonly location: string;
   readonly keys: number | undefined;
   readonly args: number | undefined;
 }
 
-const TABLES = [
+const ARGUMENT_TABLES = [
   ['KEYS', 'keys', 'key'],
   ['ARGV', 'args', 'argument'],
 ] as const;
 
 export function checkMissingArguments(calls: readonly CallSite[], uses: TreeIndex, report: Report): void {
-  for (const [table, field, noun] of TABLES) {
+  for (const [table, field, noun] of ARGUMENT_TABLES) {
     const names = uses.nodes.filter((node) => node.kind === 'name' && node.name === table && !node.variable);
-    const parents = names.map((name) => uses.around(name));
+    const parents = names.map((name) => uses.parentOf(name));
     // Skip a script that reads `#KEYS` or `#ARGV`, because it probably handles missing elements.
     if (parents.some((parent) => parent?.kind === 'unary')) continue;
     const elements = parents.filter((parent): parent is Index => parent?.kind === 'index');
@@ -41,7 +41,7 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: TreeInde
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
-      const message = `${table}[${position}] is nil, because the call at ${call.place} passes ${passed}`;
+      const message = `${table}[${position}] is nil, because the call at ${call.location} passes ${passed}`;
       report('missing-argument', own[0]?.at ?? 0, message, { cause: table });
     }
   }
@@ -51,10 +51,10 @@ const positionOf = ({ key }: Index): number => (key.kind === 'number' ? key.valu
 
 /** Returns the expressions that use a value, following it through `tonumber` and local variables. */
 function followAliases(e: Expression, uses: TreeIndex): readonly Expression[] {
-  const parent = uses.around(e);
+  const parent = uses.parentOf(e);
   if (calledName(parent) === 'tonumber') return followAliases(parent as Expression, uses);
-  const variable = uses.variableWith(e);
-  return variable === undefined ? [e] : uses.of(variable).flatMap((name) => followAliases(name, uses));
+  const variable = uses.variableInitializedBy(e);
+  return variable === undefined ? [e] : uses.usesOf(variable).flatMap((name) => followAliases(name, uses));
 }
 
 /**
@@ -62,7 +62,7 @@ function followAliases(e: Expression, uses: TreeIndex): readonly Expression[] {
  * a helper function that may check it.
  */
 function isTested(e: Expression, uses: TreeIndex): boolean {
-  const parent = uses.around(e);
+  const parent = uses.parentOf(e);
   if (parent === undefined || 'condition' in parent) return true;
   if (parent.kind === 'binary') return /^(?:and|or|[=~]=)$/.test(parent.operator) && !isRequiredBy(parent, e);
   if (parent.kind === 'unary') return parent.operator === 'not';

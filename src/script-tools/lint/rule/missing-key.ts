@@ -16,7 +16,7 @@ import {
   requestIn,
   textOf,
 } from '../syntax/request.ts';
-import { type Call, type Expression, type Operation, startOf } from '../syntax/tree.ts';
+import { type BinaryOperation, type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
 export const MISSING_KEY = warning(
@@ -31,18 +31,18 @@ interface KeyState {
   commands: readonly string[];
   requestCount: number;
   /** The script has tested whether the key exists. */
-  isKnown: boolean;
+  isExistenceTested: boolean;
   isReported: boolean;
   /** The hash fields that the script has read with separate HGET calls and then tested. */
   readonly testedFields: Set<string>;
   /** The script has written hash fields whose names are not constants. */
-  hasAnyField: boolean;
+  hasDynamicFields: boolean;
 }
 
 /** Commands whose reply shows whether the key existed. */
-const REVEALS_EXISTENCE = /exists$|nx$|ttl$|^type$|len$|card$/;
+const EXISTENCE_REVEALING_COMMANDS = /exists$|nx$|ttl$|^type$|len$|card$/;
 /** Commands that write hash fields, or test whether one exists. */
-const WRITES_OR_TESTS_FIELDS = /^h(?:m?set|setnx|incrby(?:float)?|exists)$/;
+const FIELD_WRITE_OR_TEST_COMMANDS = /^h(?:m?set|setnx|incrby(?:float)?|exists)$/;
 
 export class MissingKeyTracker {
   readonly #report: Report;
@@ -50,36 +50,38 @@ export class MissingKeyTracker {
   /** The keys from which HGET has read a constant field. */
   readonly #hashes: KeyState[] = [];
   /** Maps the offset of each command to its key. */
-  readonly #keyAt = new Map<number, KeyState>();
+  readonly #keyByOffset = new Map<number, KeyState>();
   /** The offsets of commands whose reply is known not to be false. */
-  readonly #present = new Set<number>();
+  readonly #truthyReplyOffsets = new Set<number>();
   /** Maps the offset of each HGET to its field, if that is a constant. */
-  readonly #fieldAt = new Map<number | undefined, string>();
+  readonly #fieldByOffset = new Map<number | undefined, string>();
   /** The offsets of HGET and HMGET calls. */
-  readonly #hashReads = new Set<number | undefined>();
+  readonly #hashReadOffsets = new Set<number | undefined>();
   /** The offsets of ZRANGE calls with BYSCORE. */
-  readonly #byScore = new Set<number | undefined>();
+  readonly #byScoreOffsets = new Set<number | undefined>();
   /** The offsets of range commands whose LIMIT skips the first elements. */
-  readonly #laterPages = new Set<number | undefined>();
+  readonly #laterPageOffsets = new Set<number | undefined>();
   /**
    * The hash fields that the script has written or tested. They aren't tracked per key, because a helper function may
    * refer to the same key by another variable name.
    */
-  readonly #fields = new Set<string>();
+  readonly #writtenOrTestedFields = new Set<string>();
 
   constructor(report: Report) {
     this.#report = report;
   }
 
   /** Analyses a block, then forgets its writes and tests, because the block may not have run. */
-  within<Result>(block: () => Result): Result {
-    const before = this.#keys.map(({ commands, isKnown }) => ({ commands, isKnown }));
+  inBlock<Result>(block: () => Result): Result {
+    const before = this.#keys.map(({ commands, isExistenceTested: isKnown }) => ({ commands, isKnown }));
     const result = block();
     this.#keys.forEach((key, position) => {
       const { commands = [], isKnown = false } = before[position] ?? {};
       if (key.commands !== commands)
-        key.commands = key.commands.filter((name, i) => i < commands.length || REVEALS_EXISTENCE.test(name));
-      key.isKnown = isKnown;
+        key.commands = key.commands.filter(
+          (name, i) => i < commands.length || EXISTENCE_REVEALING_COMMANDS.test(name),
+        );
+      key.isExistenceTested = isKnown;
     });
     return result;
   }
@@ -93,11 +95,11 @@ export class MissingKeyTracker {
    */
   inConditional(choice: () => { readonly hasExit: boolean }): void {
     const unknown = this.#hashes
-      .filter(({ isKnown }) => !isKnown)
+      .filter(({ isExistenceTested }) => !isExistenceTested)
       .map((key) => ({ key, before: key.requestCount }));
     if (choice().hasExit) return;
     for (const { key, before } of unknown)
-      if (key.testedFields.size > 0 && key.requestCount === before) key.isKnown = false;
+      if (key.testedFields.size > 0 && key.requestCount === before) key.isExistenceTested = false;
   }
 
   /**
@@ -112,10 +114,10 @@ export class MissingKeyTracker {
   }
 
   /** Records that the script has tested this value. */
-  look({ repliedAt }: Value): void {
-    const key = this.#keyOf(repliedAt);
-    if (key !== undefined) key.isKnown = true;
-    const field = this.#fieldAt.get(repliedAt);
+  recordTest({ commandOffset }: Value): void {
+    const key = this.#keyOf(commandOffset);
+    if (key !== undefined) key.isExistenceTested = true;
+    const field = this.#fieldByOffset.get(commandOffset);
     if (field !== undefined) key?.testedFields.add(field);
   }
 
@@ -123,7 +125,7 @@ export class MissingKeyTracker {
    * Records an `==` or `~=` comparison. If a reply equals a string, its key or field exists, but the other fields of
    * the hash may not. `v ~= ''` proves nothing at all, because it is also true if `v` is false.
    */
-  compare(e: Operation, left: Value, right: Value): void {
+  recordComparison(e: BinaryOperation, left: Value, right: Value): void {
     this.#compareWith(e.left, left, right);
     this.#compareWith(e.right, right, left);
   }
@@ -132,27 +134,27 @@ export class MissingKeyTracker {
     // A variable is skipped here, because type narrowing handles it more precisely: narrowing treats the variable as a
     // string only in the branch where the two sides are equal.
     const isNarrowed = e.kind === 'name' && (other.types & TYPE.false) === 0;
-    if (value.repliedAt === undefined) return;
-    const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
-    if ((other.types & ~FALSY) === 0 || isOfList) this.look(value);
+    if (value.commandOffset === undefined) return;
+    const isOfList = this.#keyOf(value.commandOffset)?.commands.includes('hmget') === true;
+    if ((other.types & ~FALSY) === 0 || isOfList) this.recordTest(value);
     else if (!isNarrowed && (other.types & TYPE.number) === 0 && other.constant !== '')
-      this.#present.add(value.repliedAt);
+      this.#truthyReplyOffsets.add(value.commandOffset);
   }
 
   /** Checks a value that is used where false or nil would raise an error. */
-  use({ repliedAt, types }: Value, at: number): void {
+  checkUse({ commandOffset, types }: Value, at: number): void {
     const isEither = (types & FALSY) !== 0 && (types & ~FALSY) !== 0;
-    const key = this.#keyOf(repliedAt);
-    if (key === undefined || !isEither || this.#present.has(repliedAt as number)) return;
-    const field = this.#fieldAt.get(repliedAt);
+    const key = this.#keyOf(commandOffset);
+    if (key === undefined || !isEither || this.#truthyReplyOffsets.has(commandOffset as number)) return;
+    const field = this.#fieldByOffset.get(commandOffset);
     if (field !== undefined && key.testedFields.has(field)) return;
     // Once a script has tested one field of a hash, the rule normally assumes that the other fields exist too. But a
     // script that tests several fields separately evidently expects that any of them may be missing, so each field then
     // needs its own test.
-    if (key.isKnown && (field === undefined || key.testedFields.size < 2)) return;
+    if (key.isExistenceTested && (field === undefined || key.testedFields.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
-    const isField = this.#hashReads.has(repliedAt);
+    const isField = this.#hashReadOffsets.has(commandOffset);
     const missing = isField ? 'hash field' : 'key or element';
     const message = `this fails if the ${missing} does not exist, because the reply is then false; check the reply first, or add a default with 'or'`;
     this.#report(isField ? 'missing-field' : 'missing-key', at, message, { cause: 'false' });
@@ -163,24 +165,24 @@ export class MissingKeyTracker {
    * enough for a reply that contains only part of the key: a score range requires ZCOUNT, and a range whose LIMIT skips
    * elements always gives false.
    */
-  isCounted({ repliedAt, command = '' }: Value): boolean {
-    if (this.#laterPages.has(repliedAt)) return false;
+  isSizeChecked({ commandOffset, command = '' }: Value): boolean {
+    if (this.#laterPageOffsets.has(commandOffset)) return false;
     const counts =
-      command.endsWith('byscore') || this.#byScore.has(repliedAt) ? /^zcount$/ : COUNTING_COMMANDS;
-    return this.#keyOf(repliedAt)?.commands.some((name) => counts.test(name)) === true;
+      command.endsWith('byscore') || this.#byScoreOffsets.has(commandOffset) ? /^zcount$/ : COUNTING_COMMANDS;
+    return this.#keyOf(commandOffset)?.commands.some((name) => counts.test(name)) === true;
   }
 
   #keyOf(repliedAt: number | undefined): KeyState | undefined {
-    return repliedAt === undefined ? undefined : this.#keyAt.get(repliedAt);
+    return repliedAt === undefined ? undefined : this.#keyByOffset.get(repliedAt);
   }
 
   /** Checks the arguments of a call to a built-in function. */
-  pass(name: string, call: Call, values: readonly Value[]): void {
+  checkBuiltinArguments(name: string, call: Call, values: readonly Value[]): void {
     const needed = FIRST_ARGUMENT_TYPES.get(name);
     values.forEach((value, i) => {
       const isNeeded = name === 'redis.call' || (i === 0 && (needed === 'string' || needed === 'number'));
-      if (isNeeded) this.use(value, startOf(call.args[i] ?? call));
-      else if (name === 'assert' || name === 'type') this.look(value);
+      if (isNeeded) this.checkUse(value, startOf(call.args[i] ?? call));
+      else if (name === 'assert' || name === 'type') this.recordTest(value);
     });
     const request = requestIn(call);
     if (request !== undefined) this.#recordCall(request);
@@ -196,25 +198,26 @@ export class MissingKeyTracker {
         key,
         commands: [],
         requestCount: 0,
-        isKnown: false,
+        isExistenceTested: false,
         isReported: false,
         testedFields: new Set(),
-        hasAnyField: false,
+        hasDynamicFields: false,
       };
       this.#keys.push(known);
     }
-    this.#keyAt.set(at, known);
+    this.#keyByOffset.set(at, known);
     known.requestCount++;
-    if (name === 'hget' || name === 'hmget') this.#hashReads.add(at);
+    if (name === 'hget' || name === 'hmget') this.#hashReadOffsets.add(at);
     const options = ARRAY_COMMANDS.test(name) ? rangeOptions(args) : [];
-    if (options.includes('BYSCORE')) this.#byScore.add(at);
-    if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);
-    if (WRITES_OR_TESTS_FIELDS.test(name)) this.#recordFields(known, args);
+    if (options.includes('BYSCORE')) this.#byScoreOffsets.add(at);
+    if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0')
+      this.#laterPageOffsets.add(at);
+    if (FIELD_WRITE_OR_TEST_COMMANDS.test(name)) this.#recordFields(known, args);
     const field = name === 'hget' ? textOf(args[1]) : undefined;
-    if (field !== undefined) this.#fieldAt.set(at, field);
+    if (field !== undefined) this.#fieldByOffset.set(at, field);
     if (field !== undefined && !this.#hashes.includes(known)) this.#hashes.push(known);
-    const hasField = field === undefined || known.hasAnyField || this.#fields.has(field);
-    if (hasField && known.commands.some((other) => other !== name)) this.#present.add(at);
+    const hasField = field === undefined || known.hasDynamicFields || this.#writtenOrTestedFields.has(field);
+    if (hasField && known.commands.some((other) => other !== name)) this.#truthyReplyOffsets.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;
     if (!known.commands.includes(done)) known.commands = [...known.commands, done];
   }
@@ -225,8 +228,8 @@ export class MissingKeyTracker {
    */
   #recordFields(key: KeyState, args: readonly Expression[]): void {
     for (const field of args.filter((_, i) => i % 2 === 1).map(textOf)) {
-      if (field === undefined) key.hasAnyField = true;
-      else this.#fields.add(field);
+      if (field === undefined) key.hasDynamicFields = true;
+      else this.#writtenOrTestedFields.add(field);
     }
   }
 }

@@ -1,14 +1,14 @@
 /** Finds comparisons whose result is always the same, because the two sides never have the same type. */
 import { replace } from '../diagnostic/fix.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
-import { type Operation, spanOf } from '../syntax/tree.ts';
+import { type BinaryOperation, spanOf } from '../syntax/tree.ts';
 import { BOOLEAN, FALSY, SOURCE, TYPE, typeName, type Value } from '../value/value.ts';
 
 export const NEVER_EQUAL = warning(
   'a comparison that always has the same result, such as `redis.call("GET", key) == nil`',
 );
 
-export function checkNeverEqual(e: Operation, left: Value, right: Value, report: Report): void {
+export function checkNeverEqual(e: BinaryOperation, left: Value, right: Value, report: Report): void {
   if ((left.types & right.types) !== 0) return;
   const result = `this comparison is always ${e.operator === '==' ? 'false' : 'true'}`;
   const nil = [e.left, e.right].find(({ kind }) => kind === 'nil');
@@ -45,9 +45,9 @@ function describeTypeMismatch(left: Value, right: Value): string {
     return 'the two sides can never have the same value';
   const [a, b] = [left, right].map(({ types }) => types & ~FALSY || types) as [number, number];
   const advice = (a | b) === (TYPE.number | TYPE.string) ? '; convert the string with tonumber()' : '';
-  return `${valueText(a)} never equals ${valueText(b)}${advice}`;
+  return `${describeTypes(a)} never equals ${describeTypes(b)}${advice}`;
 }
 
-function valueText(types: number): string {
+function describeTypes(types: number): string {
   return types === TYPE.nil ? 'nil' : `a ${typeName(types)}`;
 }

@@ -1,8 +1,8 @@
 /** Finds rate limit counters and locks that never expire. */
 import { type Report, warning } from '../diagnostic/rule.ts';
-import { constantInitializer, lastName } from '../syntax/json.ts';
+import { constantInitializer, lastFieldName } from '../syntax/json.ts';
 import { isKeyKnownToExist } from '../syntax/presence.ts';
-import { areDifferent, isRequest, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
+import { areDifferentKeys, isRequest, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import { hasWord } from '../syntax/split-name.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/variable-use.ts';
@@ -13,7 +13,7 @@ export const NO_EXPIRY = warning(
 );
 
 /** Commands that may set a TTL, delete or overwrite a key, or decrement it. */
-export const RESETS_KEY =
+export const KEY_RESETTING_COMMANDS =
   /^(?:decr|decrby|p?expire(?:at)?|p?setex|getex|getdel|del|unlink|rename|restore|set)$/;
 
 const isNegative = (e: Expression | undefined): boolean =>
@@ -28,7 +28,8 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
   // key, we assume that the application also resets this counter by hand.
   const hasEnd = ({ args: [key] }: Request): boolean =>
     requests.some(
-      (other) => RESETS_KEY.test(other.name) && !(setsTtl(other) && areDifferent(key, other.args[0])),
+      (other) =>
+        KEY_RESETTING_COMMANDS.test(other.name) && !(setsTtl(other) && areDifferentKeys(key, other.args[0])),
     );
   for (const [i, { name, args, at }] of requests.entries()) {
     const next = requests[i + 1];
@@ -66,7 +67,7 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
 }
 
 /** The maximum number of variables to follow when tracing a value back to its source. */
-const MAX_STEPS = 4;
+const MAX_TRACE_DEPTH = 4;
 /** Words in a name that suggest a rate limit or a lock. */
 const [LIMIT, LOCK] = [/^(?:rate|(?:rate)?limit(?:er)?|throttle|window)$/i, /^(?:lock|mutex)$/i];
 
@@ -74,11 +75,11 @@ const [LIMIT, LOCK] = [/^(?:rate|(?:rate)?limit(?:er)?|throttle|window)$/i, /^(?
  * Whether a matching word appears in a variable's name, or in a string that its value is built from: `rateKey`,
  * `'rate:' .. user`.
  */
-function hasNameLike(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): boolean {
+function hasNameLike(e: Expression | undefined, word: RegExp, steps = MAX_TRACE_DEPTH): boolean {
   if (e?.kind === 'binary')
     return e.operator === '..' && [e.left, e.right].some((side) => hasNameLike(side, word, steps));
   return (
-    hasWord(lastName(e) ?? textOf(e), word) ||
+    hasWord(lastFieldName(e) ?? textOf(e), word) ||
     (e?.kind === 'name' && steps > 0 && hasNameLike(constantInitializer(e), word, steps - 1))
   );
 }
@@ -108,7 +109,7 @@ function takesLock(request: Request): boolean {
 }
 
 const hasLockTtl = ({ args: [key] }: Request, requests: readonly Request[]): boolean =>
-  requests.some((other) => setsTtl(other) && !areDifferent(key, other.args[0]));
+  requests.some((other) => setsTtl(other) && !areDifferentKeys(key, other.args[0]));
 
 /**
  * Whether a number derives from an expression that `isSource` accepts, through variables, `tonumber`, `or`, `+` and
@@ -117,7 +118,7 @@ const hasLockTtl = ({ args: [key] }: Request, requests: readonly Request[]): boo
 function comesFrom(
   e: Expression | undefined,
   isSource: (e: Expression) => boolean,
-  { uses, steps = MAX_STEPS }: { readonly uses: TreeIndex; readonly steps?: number },
+  { uses, steps = MAX_TRACE_DEPTH }: { readonly uses: TreeIndex; readonly steps?: number },
 ): boolean {
   const isFrom = (each: Expression | undefined, left = steps): boolean =>
     comesFrom(each, isSource, { uses, steps: left });
@@ -138,8 +139,9 @@ function comesFrom(
  *   such as `limit`.
  */
 function isComparedWithLimit({ call, args: [key] }: Request, uses: TreeIndex): boolean {
-  const variable = uses.variableFor(call);
-  if (variable !== undefined && uses.of(variable).some((name) => isRequest(uses.around(name)))) return false;
+  const variable = uses.constantInitializedBy(call);
+  if (variable !== undefined && uses.usesOf(variable).some((name) => isRequest(uses.parentOf(name))))
+    return false;
   const isStored = (e: Expression): boolean => requestIn(e)?.name === 'get';
   const isCount = (e: Expression): boolean => {
     if (e === call) return true;

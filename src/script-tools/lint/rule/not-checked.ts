@@ -9,7 +9,7 @@ export const NOT_CHECKED = warning('a script that the linter had to skip, comple
 /** Longer expressions and lists of names are truncated in messages. */
 const [MAX_EXPRESSION, MAX_NAMES] = [60, 4];
 
-export const NOT_CHECKED_BECAUSE = {
+export const NOT_CHECKED_MESSAGES = {
   template: (): string => 'not checked: this is a template, and is not valid Lua until your code fills it in',
 
   runtimeValue: (expression: string): string => {

@@ -5,28 +5,28 @@
 import { optional, type Report } from '../diagnostic/rule.ts';
 import { areMutuallyExclusive, enclosingBranches } from '../syntax/branch.ts';
 import { isKeyKnownToExist } from '../syntax/presence.ts';
-import { isSame, type Request, resolved, textOf } from '../syntax/request.ts';
+import { isSame, type Request, resolveVariable, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import type { TreeIndex } from '../syntax/variable-use.ts';
-import { omitsTtlOnPurpose, REMOVES, setsTtl } from './lost-expiry.ts';
+import { KEY_REMOVING_COMMANDS, omitsTtlOnPurpose, setsTtl } from './lost-expiry.ts';
 
 export const PERSISTENT_KEY = optional(
   'any key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
 );
 
 /** Commands that create their key if it is missing, and otherwise keep its TTL. */
-const CREATES_KEY =
+const KEY_CREATING_COMMANDS =
   /^(?:[hz]?incr(?:by(?:float)?)?|decr(?:by)?|append|set(?:nx|range|bit)|msetnx|hm?set|hsetnx|[lr]push|(?:[szx]|pf|geo)add|pfmerge)$/;
 /** Commands that may create their second key. */
-const CREATES_SECOND_KEY = /^(?:rpoplpush|[ls]move)$/;
+const SECOND_KEY_CREATING_COMMANDS = /^(?:rpoplpush|[ls]move)$/;
 /** Commands that leave their key without a TTL. */
-const CLEARS_TTL = /^(?:m?set|getset|persist|[sz](?:union|inter|diff|range)store)$/;
+const TTL_CLEARING_COMMANDS = /^(?:m?set|getset|persist|[sz](?:union|inter|diff|range)store)$/;
 
 /**
- * One command applied to one key. A command inside a helper function also gets a `Step` for each call of that function,
+ * One command applied to one key. A command inside a helper function also gets a `KeyOperation` for each call of that function,
  * with the key that the call passes.
  */
-interface Step {
+interface KeyOperation {
   readonly request: Request;
   readonly key: Expression;
   readonly call: Call;
@@ -39,20 +39,20 @@ interface Step {
 const MAX_CALLER_DEPTH = 3;
 
 export function checkPersistentKey(requests: readonly Request[], uses: TreeIndex, report: Report): void {
-  const steps = requests.flatMap(stepsOf);
-  const ends = withCallers(
-    steps.filter(({ request }) => setsAnyTtl(request) || REMOVES.test(request.name)),
+  const operations = requests.flatMap(keyOperationsOf);
+  const expiriesAndDeletes = withCallers(
+    operations.filter(({ request }) => setsAnyTtl(request) || KEY_REMOVING_COMMANDS.test(request.name)),
     uses,
   );
-  const isLeft = (step: Step, depth: number): boolean => {
-    if (isExpiredOrDeleted(step, { ends, steps, uses })) return false;
+  const isLeft = (step: KeyOperation, depth: number): boolean => {
+    if (isExpiredOrDeleted(step, { expiriesAndDeletes, operations, uses })) return false;
     const callers = depth < MAX_CALLER_DEPTH ? callersOf(step, uses) : [];
     return callers.length === 0 || callers.some((caller) => isLeft(caller, depth + 1));
   };
   const reported: Expression[] = [];
-  for (const step of steps) {
+  for (const step of operations) {
     const { request, key } = step;
-    if (!creates(request) || reported.some((other) => isSameKey(other, key)) || !isLeft(step, 0)) continue;
+    if (!createsKey(request) || reported.some((other) => isSameKey(other, key)) || !isLeft(step, 0)) continue;
     reported.push(key);
     const advice = request.name === 'set' ? 'add EX or PX' : 'call EXPIRE after it';
     report(
@@ -63,13 +63,13 @@ export function checkPersistentKey(requests: readonly Request[], uses: TreeIndex
   }
 }
 
-function stepsOf(request: Request): readonly Step[] {
+function keyOperationsOf(request: Request): readonly KeyOperation[] {
   const { name, args, call } = request;
   const isKey = (position: number): boolean => {
     if (name === 'del' || name === 'unlink') return true;
     return name.startsWith('mset')
       ? position % 2 === 0
-      : position === (CREATES_SECOND_KEY.test(name) ? 1 : 0);
+      : position === (SECOND_KEY_CREATING_COMMANDS.test(name) ? 1 : 0);
   };
   return args.filter((_, i) => isKey(i)).map((key) => ({ request, key, call }));
 }
@@ -77,11 +77,13 @@ function stepsOf(request: Request): readonly Step[] {
 /** Whether a command sets a TTL. HEXPIRE counts, because a hash is deleted when its last field expires. */
 const setsAnyTtl = (request: Request): boolean => setsTtl(request) || /^hp?expire(?:at)?$/.test(request.name);
 
-function creates(request: Request): boolean {
+function createsKey(request: Request): boolean {
   const { name, args } = request;
   const needsKey = /^[zx]add$/.test(name) && /^(?:XX|NOMKSTREAM)$/i.test(textOf(args[1]) ?? '');
   return (
-    (CREATES_KEY.test(name) || CREATES_SECOND_KEY.test(name) || CLEARS_TTL.test(name)) &&
+    (KEY_CREATING_COMMANDS.test(name) ||
+      SECOND_KEY_CREATING_COMMANDS.test(name) ||
+      TTL_CLEARING_COMMANDS.test(name)) &&
     !needsKey &&
     !setsAnyTtl(request)
   );
@@ -89,48 +91,53 @@ function creates(request: Request): boolean {
 
 /** Whether two expressions are the same key. Variables with the same name in different functions are different keys. */
 function isSameKey(a: Expression, b: Expression): boolean {
-  const [left, right] = [resolved(a), resolved(b)];
+  const [left, right] = [resolveVariable(a), resolveVariable(b)];
   return left.kind === 'name' && right.kind === 'name' ? left.variable === right.variable : isSame(a, b);
 }
 
-function withCallers(steps: readonly Step[], uses: TreeIndex, depth = 0): readonly Step[] {
+function withCallers(steps: readonly KeyOperation[], uses: TreeIndex, depth = 0): readonly KeyOperation[] {
   if (depth === MAX_CALLER_DEPTH) return steps;
   const callers = steps.flatMap((step) => callersOf(step, uses));
   return [...steps, ...withCallers(callers, uses, depth + 1)];
 }
 
-function callersOf({ request, key, call }: Step, uses: TreeIndex): readonly Step[] {
-  const name = resolved(key);
+function callersOf({ request, key, call }: KeyOperation, uses: TreeIndex): readonly KeyOperation[] {
+  const name = resolveVariable(key);
   return uses.callsOfEnclosingFunction(call).map(({ call: caller, parameters }) => {
     const position = parameters.findIndex((each) => name.kind === 'name' && each === name.variable);
     return { request, key: caller.args[position] ?? key, call: caller };
   });
 }
 
-interface Script {
-  readonly steps: readonly Step[];
+interface ScriptOperations {
+  readonly operations: readonly KeyOperation[];
   /** The commands in the script that set a TTL or delete a key. */
-  readonly ends: readonly Step[];
+  readonly expiriesAndDeletes: readonly KeyOperation[];
   readonly uses: TreeIndex;
 }
 
 /** Whether the function that writes a key also makes sure that the key expires or is deleted. */
-function isExpiredOrDeleted(step: Step, { steps, ends, uses }: Script): boolean {
+function isExpiredOrDeleted(
+  step: KeyOperation,
+  { operations, expiriesAndDeletes, uses }: ScriptOperations,
+): boolean {
   const { request, key, call } = step;
   const own = uses.enclosingFunction(call);
-  const ofKey = ends.filter((end) => mayBeSameKey(end.key, key) && uses.enclosingFunction(end.call) === own);
+  const ofKey = expiriesAndDeletes.filter(
+    (end) => mayBeSameKey(end.key, key) && uses.enclosingFunction(end.call) === own,
+  );
   if (ofKey.some((end) => runsAfter(end, step, uses))) return true;
   const given = ofKey.filter((end) => setsAnyTtl(end.request));
   // EXPIRE has no effect on a key that doesn't exist yet.
-  const isMade = (end: Step): boolean =>
+  const isMade = (end: KeyOperation): boolean =>
     /^p?set/.test(end.request.name) ||
-    steps.some((each) => creates(each.request) && isSame(each.key, key) && isBefore(each, end, uses));
+    operations.some((each) => createsKey(each.request) && isSame(each.key, key) && isBefore(each, end, uses));
   if (given.some((end) => omitsTtlOnPurpose(end.request, request, uses) && isMade(end))) return true;
-  if (CLEARS_TTL.test(request.name)) return false;
+  if (TTL_CLEARING_COMMANDS.test(request.name)) return false;
   // Don't report `if isNew then SET … EX … else INCR … end`, where another branch of the same `if` creates the key with
   // a TTL.
   const choice = enclosingBranches(call, uses)[0]?.statement;
-  const isInstead = (end: Step): boolean =>
+  const isInstead = (end: KeyOperation): boolean =>
     /^p?set/.test(end.request.name) &&
     choice !== undefined &&
     enclosingBranches(end.call, uses)[0]?.statement === choice;
@@ -145,19 +152,19 @@ function isExpiredOrDeleted(step: Step, { steps, ends, uses }: Script): boolean 
  * variable, it may be any key.
  */
 function mayBeSameKey(ended: Expression, key: Expression): boolean {
-  const e = resolved(ended);
+  const e = resolveVariable(ended);
   const position = e.kind === 'index' ? e.key : e;
   return isSame(ended, key) || (position.kind === 'name' && position.variable?.kind === 'loop');
 }
 
-const isBefore = (first: Step, second: Step, uses: TreeIndex): boolean =>
+const isBefore = (first: KeyOperation, second: KeyOperation, uses: TreeIndex): boolean =>
   first.call.at < second.call.at && !areMutuallyExclusive(first.call, second.call, uses);
 
 /**
  * Whether the step `end`, which expires or deletes the key, runs after the step `write`. A DEL or SET only qualifies if
  * it is certain to run whenever `write` does.
  */
-function runsAfter(end: Step, write: Step, uses: TreeIndex): boolean {
+function runsAfter(end: KeyOperation, write: KeyOperation, uses: TreeIndex): boolean {
   if (!isBefore(write, end, uses)) return false;
   if (setsAnyTtl(end.request) && end.request.name !== 'set') return true;
   const around = [...uses.ancestorsOf(write.call)];

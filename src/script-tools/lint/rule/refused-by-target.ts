@@ -8,9 +8,9 @@ import type { Command } from '../../../embedded/core/command/command.ts';
 import { mayWrite } from '../../../embedded/core/command/request.ts';
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { worstOf } from '../../../embedded/portable/predict-response.ts';
-import type { Addition, Rule } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature, PortabilityRule } from '../../../embedded/portable/target/row.ts';
 import {
-  additionRestriction,
+  addedFeatureRestriction,
   commandRestriction,
   flagRestriction,
   memberRestriction,
@@ -19,7 +19,7 @@ import { rulesTriggeredByCommand } from '../../../embedded/portable/triggered-ru
 import { hasShebang } from '../../../embedded/scripting/shebang.ts';
 import { error } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
-import type { Services } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/services.ts';
 import { describeResponses, failsOnAny, type PortabilityProblem } from '../portable/target-response.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
 import { reportDifference } from './differs-on-target.ts';
@@ -36,7 +36,7 @@ const UNKNOWN_ARGUMENT = bytes('0');
 /** Only options that are newer than this release are checked against the services. */
 const REDIS_8_0: Release = { product: 'redis', version: [8, 0] };
 
-const FIXES: Readonly<Record<string, string>> = { time: 'pass the time in ARGV' };
+const FIX_BY_COMMAND: Readonly<Record<string, string>> = { time: 'pass the time in ARGV' };
 
 interface CommandCall {
   readonly request: CallArguments;
@@ -48,71 +48,71 @@ interface CommandCall {
 export function checkRefusedCommand(
   command: Command,
   { request, keys, isCaught }: CommandCall,
-  services: Services,
+  services: PortabilityContext,
 ): void {
   const { fullName } = command;
   const name = displayName(fullName);
   const rules = rulesOf(request, keys);
   const at = request.words[0]?.at ?? 0;
-  const answers = services.ask(at, (target) => {
-    const refusal = services.checksServer ? undefined : commandRestriction(target, fullName);
+  const responses = services.collectResponses(at, (target) => {
+    const refusal = services.checksServerVersion ? undefined : commandRestriction(target, fullName);
     const facts = [refusal, ...rules.map((rule) => target.rules[rule])].filter((fact) => fact !== undefined);
     return worstOf(facts.filter(({ verdict }) => !isCaught || verdict !== 'fails'));
   });
   const fix =
-    FIXES[fullName] ??
+    FIX_BY_COMMAND[fullName] ??
     rules.map((rule) => suggestFix(rule)).find((each) => each !== undefined) ??
     (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
-  report(name, { at, answers, fix, command: name, cause: name }, services);
+  report(name, { at, responses, fix, command: name, cause: name }, services);
   const option = isCaught ? undefined : findNewOption(command, request, REDIS_8_0);
-  if (option !== undefined) checkRefusedAddition(option, at, services);
+  if (option !== undefined) checkRefusedFeature(option, at, services);
 }
 
-function checkRefusedAddition(addition: Addition, at: number, services: Services): void {
-  if (services.checksServer) return;
-  const answers = services.ask(at, (target) => additionRestriction(target, addition));
-  report(addition.name, { at, answers, cause: addition.name, addition }, services);
+function checkRefusedFeature(addition: AddedFeature, at: number, services: PortabilityContext): void {
+  if (services.checksServerVersion) return;
+  const responses = services.collectResponses(at, (target) => addedFeatureRestriction(target, addition));
+  report(addition.name, { at, responses, cause: addition.name, addition }, services);
 }
 
 /** Checks a call of a sandbox function, such as `redis.set_repl`. */
-export function checkRefusedMember(name: string, at: number, services: Services): void {
+export function checkRefusedMember(name: string, at: number, services: PortabilityContext): void {
   const added = NEW_FUNCTIONS.find((each) => each.name === name);
   if (added !== undefined && !isMentioned(name.slice(name.indexOf('.') + 1), services))
-    checkRefusedAddition(added, at, services);
+    checkRefusedFeature(added, at, services);
   const member = /^(?:redis|server)\.(\w+)$/.exec(name)?.[1];
-  if (member === undefined || services.checksServer) return;
-  const answers = services.ask(at, (target) => {
+  if (member === undefined || services.checksServerVersion) return;
+  const responses = services.collectResponses(at, (target) => {
     const refusal = memberRestriction(target, name);
     return refusal === undefined || isMentioned(member, services) ? undefined : refusal;
   });
-  report(name, { at, answers, fix: `guard the call with 'if ${name} then'`, cause: name }, services);
+  report(name, { at, responses, fix: `guard the call with 'if ${name} then'`, cause: name }, services);
 }
 
 /** Whether the script names a function without calling it, presumably to test whether it exists. */
-function isMentioned(member: string, { script }: Services): boolean {
+function isMentioned(member: string, { script }: PortabilityContext): boolean {
   return new RegExp(`\\.\\s*${member}\\b(?!\\s*\\()`).test(script.source);
 }
 
 /** Checks the `#!lua` line and its flags. */
-export function checkRefusedHeader(isLibrary: boolean, services: Services): void {
+export function checkRefusedHeader(isLibrary: boolean, services: PortabilityContext): void {
   const { source, start: at } = services.script;
-  const check = (rule: Rule, subject: string): void => {
-    const answers = services.ask(at, (target) => target.rules[rule]);
-    report(subject, { at, answers, fix: suggestFix(rule) }, services);
+  const check = (rule: PortabilityRule, subject: string): void => {
+    const responses = services.collectResponses(at, (target) => target.rules[rule]);
+    report(subject, { at, responses, fix: suggestFix(rule) }, services);
   };
   if (isLibrary) check('function', 'a function library');
   if (hasShebang(source)) check('shebang', 'the #!lua line');
   for (const flag of services.flags) {
-    const answers = services.ask(at, (target) =>
+    const answers = services.collectResponses(at, (target) =>
       flag === 'no-cluster' ? target.rules[flag] : flagRestriction(target, flag),
     );
-    report(`the flag ${flag}`, { at, answers }, services);
+    report(`the flag ${flag}`, { at, responses: answers }, services);
   }
 }
 
-function report(subject: string, portabilityProblem: PortabilityProblem, services: Services): void {
-  const { at, answers, cause, addition } = portabilityProblem;
-  if (failsOnAny(answers))
+function report(subject: string, portabilityProblem: PortabilityProblem, services: PortabilityContext): void {
+  const { at, responses, cause, addition } = portabilityProblem;
+  if (failsOnAny(responses))
     services.report(
       'refused-by-target',
       at,
@@ -126,7 +126,7 @@ function report(subject: string, portabilityProblem: PortabilityProblem, service
 }
 
 /** The portability rules that apply to a command as a whole. `refused-key` covers its individual keys. */
-function rulesOf({ words }: CallArguments, keys: readonly CallArgument[]): readonly Rule[] {
+function rulesOf({ words }: CallArguments, keys: readonly CallArgument[]): readonly PortabilityRule[] {
   const argv = words.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
   const known = keys.flatMap(({ text }) => (text === undefined ? [] : [text]));
   // If a SORT pattern has a hash tag and the key isn't a constant, the two may well share that tag, so don't report the

@@ -5,7 +5,7 @@
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { error } from '../diagnostic/rule.ts';
 import { ComputedKeys } from '../portable/computed-key.ts';
-import type { Services } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/services.ts';
 import { describeResponses, failsOnAny } from '../portable/target-response.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { Expression, Variable } from '../syntax/tree.ts';
@@ -16,51 +16,55 @@ export const REFUSED_KEY = error(
   'a key that is not passed in KEYS, on a `--target` service that rejects such keys',
 );
 
-export class RefusedKeys {
-  readonly #services: Services;
-  readonly #keys = new ComputedKeys();
+export class RefusedKeyCheck {
+  readonly #services: PortabilityContext;
+  readonly #computedKeys = new ComputedKeys();
 
-  constructor(services: Services) {
+  constructor(services: PortabilityContext) {
     this.#services = services;
   }
 
   /** Records a call of one of the script's own functions, which may use its parameters as keys. */
   addCall(parameters: readonly Variable[], values: readonly Value[]): void {
-    this.#keys.pass(parameters, values);
+    this.#computedKeys.recordArguments(parameters, values);
   }
 
   /** Checks one key of a command. `handlesErrors` is true if the script can continue after the command fails. */
   check(key: CallArgument, handlesErrors: boolean): void {
-    this.#keys.look(key.value, (computed) => this.#report(key, computed, handlesErrors));
+    this.#computedKeys.checkKey(key.value, (computed) => this.#report(key, computed, handlesErrors));
   }
 
   /** Checks the keys that are function parameters, now that all calls are known. */
-  end(): void {
-    this.#keys.end();
+  checkPendingKeys(): void {
+    this.#computedKeys.resolvePending();
   }
 
   /**
    * Reports a key if a target rejects it. `computed` is the key's value if the script builds it, and undefined if it may be
    * an element of KEYS.
    */
-  #report({ at, text, written }: CallArgument, computed: Value | undefined, handlesErrors: boolean): void {
+  #report({ at, text, expression }: CallArgument, computed: Value | undefined, handlesErrors: boolean): void {
     const services = this.#services;
     const rule = computed === undefined || mayHaveTagOfKeys(computed) ? 'undeclared-key' : 'foreign-key';
-    const answers = services.ask(at, (target) => {
+    const responses = services.collectResponses(at, (target) => {
       // Targets with the `declared-key` rule inspect the script's source, and only accept keys that are written as a
       // literal `KEYS[n]`.
       if (target.rules['declared-key'] !== undefined)
-        return written === undefined || isElementOfKeys(written) ? undefined : target.rules['undeclared-key'];
+        return expression === undefined || isElementOfKeys(expression)
+          ? undefined
+          : target.rules['undeclared-key'];
       const isAllowed = computed === undefined || handlesErrors || services.allowsAllKeys(target);
       return isAllowed ? undefined : target.rules[rule];
     });
-    if (answers.length === 0) return;
+    if (responses.length === 0) return;
     const [problem, fix] =
       computed === undefined
         ? ['this key is not written as a literal KEYS[n]', 'use KEYS[n] directly in the call']
         : [describeKey({ text, value: computed }), suggestFix(rule)];
-    const message = describeResponses(problem, { at, answers, fix, key: text });
-    services.report(failsOnAny(answers) ? 'refused-key' : 'undeclared-key', at, message, { cause: problem });
+    const message = describeResponses(problem, { at, responses, fix, key: text });
+    services.report(failsOnAny(responses) ? 'refused-key' : 'undeclared-key', at, message, {
+      cause: problem,
+    });
   }
 }
 

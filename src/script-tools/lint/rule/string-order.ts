@@ -7,7 +7,7 @@ import { toNumber } from '../../../vm/index.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { textOf } from '../syntax/request.ts';
-import type { Expression, Operation } from '../syntax/tree.ts';
+import type { BinaryOperation, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
 import { FALSY, TYPE, typeName, type Value } from '../value/value.ts';
 
@@ -19,7 +19,7 @@ export const STRING_ORDER = warning(
  * Lua can only order two numbers or two strings. It evaluates `a > b` as `b < a`, and its error message lists the types
  * in that order.
  */
-export function checkStringOrder(e: Operation, left: Value, right: Value, report: Report): void {
+export function checkStringOrder(e: BinaryOperation, left: Value, right: Value, report: Report): void {
   const [first, second] = e.operator.startsWith('<') ? [left, right] : [right, left];
   const [a, b] = [comparedTypes(first), comparedTypes(second)];
   if (

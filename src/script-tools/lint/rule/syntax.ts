@@ -7,9 +7,9 @@ import type { Sandboxes } from '../sandbox/globals.ts';
 
 export const SYNTAX = error('a script that does not compile');
 
-interface Compilation {
+interface CompileContext {
   readonly vm: Sandboxes['vm'];
-  readonly places: LineIndex;
+  readonly lineIndex: LineIndex;
   /** The offset at which our own parser stopped. It supplies the column, which Lua does not report. */
   readonly parseErrorAt: number | undefined;
   /** The offset of `body` in the source, which may start with a `#!lua` line. */
@@ -19,19 +19,19 @@ interface Compilation {
 /** Returns whether the script compiles. */
 export function checkSyntax(
   body: ByteString,
-  { vm, places, parseErrorAt, offset }: Compilation,
+  { vm, lineIndex, parseErrorAt, offset }: CompileContext,
   report: Report,
 ): boolean {
   try {
-    vm.check(body, '@user_script');
+    vm.checkSyntax(body, '@user_script');
     return true;
   } catch (failure) {
     if (!(failure instanceof LuaError)) throw failure;
     const { 1: line = '1', 2: message = failure.message } =
       /^[^:]*:(\d+): (.*)$/s.exec(failure.message) ?? [];
-    const isSame = parseErrorAt !== undefined && places.of(parseErrorAt).line === Number(line);
+    const isSame = parseErrorAt !== undefined && lineIndex.positionOf(parseErrorAt).line === Number(line);
     const name = / near '(.*)'$/s.exec(message)?.[1];
-    const at = isSame ? parseErrorAt : places.startOf(Number(line));
+    const at = isSame ? parseErrorAt : lineIndex.firstNonBlankOffset(Number(line));
     const odd = isSame ? describeOddCharacter(body.slice(parseErrorAt - offset)) : undefined;
     report(
       'syntax',
@@ -43,7 +43,7 @@ export function checkSyntax(
   }
 }
 
-const INVISIBLE: Readonly<Record<string, string>> = {
+const INVISIBLE_CHARACTER_NAMES: Readonly<Record<string, string>> = {
   '\u00a0': 'no-break space',
   '\u00ad': 'soft hyphen',
   '\u200b': 'zero-width space',
@@ -60,7 +60,7 @@ function describeOddCharacter(rest: string): string | undefined {
   const code = `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
   if (!/[\p{Z}\p{C}]/u.test(character))
     return fromText(`'${character}' (${code}), which Lua only allows in strings and comments`);
-  return `an invisible character, ${code}${character in INVISIBLE ? ` (${INVISIBLE[character]})` : ''}; delete it, or type a plain space`;
+  return `an invisible character, ${code}${character in INVISIBLE_CHARACTER_NAMES ? ` (${INVISIBLE_CHARACTER_NAMES[character]})` : ''}; delete it, or type a plain space`;
 }
 
 /**

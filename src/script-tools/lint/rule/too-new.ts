@@ -1,25 +1,29 @@
 /** Finds commands and options that are newer than the `--target` version. */
-import { includesFeature, type Origin, type Release } from '../../../embedded/compat/release.ts';
+import { type IntroducedIn, includesFeature, type Release } from '../../../embedded/compat/release.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
-import type { Addition } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature } from '../../../embedded/portable/target/row.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
-import { describeOrigin, type Target } from '../diagnostic/target.ts';
+import { describeSinceVersions, type Target } from '../diagnostic/target.ts';
 import { displayName } from '../diagnostic/usage.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 import { findMismatch } from '../value/syntax-match.ts';
 
 export const TOO_NEW = error('a command or option that is newer than the `--target` version');
 
 export function checkTooNew(
-  command: Origin & Pick<Command, 'fullName'>,
+  command: IntroducedIn & Pick<Command, 'fullName'>,
   at: number,
-  { report, target }: Pick<Settings, 'report' | 'target'>,
+  { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
   if (target === undefined || includesFeature(target.release, command)) return;
   const name = displayName(command.fullName);
-  report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(command)}`);
+  report(
+    'too-new',
+    at,
+    `${name} is not available in ${target.displayName}; it requires ${describeSinceVersions(command)}`,
+  );
 }
 
 /** Reports an option that the target version lacks. `text` is that option, as written in the script. */
@@ -29,25 +33,25 @@ export function reportTooNewOption(
   report: Report,
 ): void {
   const origin = originOfOption(readSyntax(command), text?.toUpperCase(), target.release);
-  const required = origin === undefined ? 'a newer server' : describeOrigin(origin);
+  const required = origin === undefined ? 'a newer server' : describeSinceVersions(origin);
   const what = text === undefined ? 'these arguments' : `'${text}'`;
   report(
     'too-new',
     at,
-    `${displayName(command.fullName)} does not support ${what} in ${target.text}; it requires ${required}`,
+    `${displayName(command.fullName)} does not support ${what} in ${target.displayName}; it requires ${required}`,
   );
 }
 
 /** Returns the first option that a release lacks, in a call whose arguments are valid in the newest one. */
 export function findNewOption(
   command: Command,
-  { words, isOpen }: CallArguments,
+  { words, mayHaveMore }: CallArguments,
   release: Release,
-): Addition | undefined {
+): AddedFeature | undefined {
   if (command.syntax === '') return undefined;
   const texts = words.slice(command.fullName.includes('|') ? 2 : 1).map(({ text }) => text);
   const syntax = readSyntax(command);
-  const mismatch = findMismatch(syntax, texts, { isOpen, target: { release } });
+  const mismatch = findMismatch(syntax, texts, { mayHaveMore, target: { release } });
   const keyword = mismatch && texts[mismatch.index]?.toUpperCase();
   const origin = originOfOption(syntax, keyword, release);
   if (origin === undefined) return undefined;
@@ -63,7 +67,7 @@ function originOfOption(
   syntax: readonly Argument[],
   keyword: string | undefined,
   release: Release,
-): Origin | undefined {
+): IntroducedIn | undefined {
   const contains = ({ token, parts = [] }: Argument): boolean => token === keyword || parts.some(contains);
   const argument = keyword === undefined ? undefined : syntax.find(contains);
   if (argument === undefined || !includesFeature(release, argument)) return argument;
@@ -71,7 +75,7 @@ function originOfOption(
 }
 
 /** The library functions that Redis added after 8.0. */
-export const NEW_FUNCTIONS: readonly Addition[] = [
+export const NEW_FUNCTIONS: readonly AddedFeature[] = [
   { name: 'cjson.decode_array_with_array_mt', since: '8.4.0' },
 ];
 
@@ -79,9 +83,13 @@ export const NEW_FUNCTIONS: readonly Addition[] = [
 export function checkTooNewFunction(
   name: string | undefined,
   at: number,
-  { report, target }: Pick<Settings, 'report' | 'target'>,
+  { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
   const origin = NEW_FUNCTIONS.find((each) => each.name === name);
   if (origin === undefined || target === undefined || includesFeature(target.release, origin)) return;
-  report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(origin)}`);
+  report(
+    'too-new',
+    at,
+    `${name} is not available in ${target.displayName}; it requires ${describeSinceVersions(origin)}`,
+  );
 }

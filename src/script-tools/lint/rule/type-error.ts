@@ -1,21 +1,21 @@
 /** Reports values of the wrong type, mostly in the words that Lua itself would use at run time. */
 import { insert, replace, wrap } from '../diagnostic/fix.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
-import { type Call, type Expression, type Method, spanOf, startOf } from '../syntax/tree.ts';
+import { type Call, type Expression, type MethodCall, spanOf, startOf } from '../syntax/tree.ts';
 import { typeName } from '../value/value.ts';
 
 export const TYPE_ERROR = error(
   'an operation on a value of the wrong type, such as `redis.call("GET", key) > 10`',
 );
 
-type Action = 'index' | 'call' | 'concatenate' | 'get length of' | 'perform arithmetic on';
+type AttemptedOperation = 'index' | 'call' | 'concatenate' | 'get length of' | 'perform arithmetic on';
 
 /**
  * Reports an operation on a value of the wrong type. `types` contains the offending types as TYPE bits. If it is 0,
  * nothing is reported.
  */
-export function checkAttempt(
-  action: Action,
+export function checkOperandType(
+  action: AttemptedOperation,
   { types, at }: { readonly types: number; readonly at: number },
   report: Report,
 ): void {
@@ -40,7 +40,7 @@ export function reportFirstArgument(
 }
 
 /** Reports `redis:call(…)`, with a colon instead of a dot. */
-export function reportLibraryMethod(library: string, e: Method, report: Report): void {
+export function reportLibraryMethod(library: string, e: MethodCall, report: Report): void {
   report('type-error', startOf(e), `call ${library}.${e.name}(...) with a dot, not a colon`, {
     fix: replace('Replace the colon with a dot', { start: e.at, end: e.at + 1 }, '.'),
   });

@@ -4,14 +4,14 @@
  */
 import { nearestName } from '../../../base/option-name.ts';
 import { commandTable } from '../../../embedded/commands/table.ts';
-import { includesFeature, type Origin } from '../../../embedded/compat/release.ts';
+import { type IntroducedIn, includesFeature } from '../../../embedded/compat/release.ts';
 import { findUnsupported } from '../../../embedded/compat/unsupported.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { error, type Report, warning } from '../diagnostic/rule.ts';
-import { describeOrigin } from '../diagnostic/target.ts';
+import { describeSinceVersions } from '../diagnostic/target.ts';
 import { displayName } from '../diagnostic/usage.ts';
 import { type CallArgument, spellingFix } from '../value/call-argument.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 import { checkTooNew } from './too-new.ts';
 
 export const UNFAMILIAR_COMMAND = warning('an unknown command that may belong to a module or a newer server');
@@ -19,7 +19,7 @@ export const UNFAMILIAR_COMMAND = warning('an unknown command that may belong to
 export const UNKNOWN_COMMAND = error('a command or subcommand that does not exist');
 
 /** From these releases on, a target may have commands that tidelock doesn't know. */
-const FIRST_UNKNOWN_RELEASES: Readonly<Record<string, Origin>> = {
+const FIRST_UNKNOWN_RELEASES: Readonly<Record<string, IntroducedIn>> = {
   redis: { since: '8.4.0' },
   valkey: { valkeySince: '9.1.0' },
 };
@@ -30,7 +30,7 @@ const FIRST_UNKNOWN_RELEASES: Readonly<Record<string, Origin>> = {
  */
 export function reportUnknownCommand(
   word: CallArgument,
-  { report, target }: Pick<Settings, 'report' | 'target'>,
+  { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
   const { at, text: name = '' } = word;
   const unsupported = findUnsupported(name);
@@ -73,10 +73,10 @@ export function reportUnsupported(
 export function checkJsonModule(
   command: Command,
   at: number,
-  { report, target }: Pick<Settings, 'report' | 'target'>,
+  { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
   if (target === undefined || includesFeature(target.release, command)) return;
-  const required = `${describeOrigin(command)}, or a JSON module in ${target.text}`;
+  const required = `${describeSinceVersions(command)}, or a JSON module in ${target.displayName}`;
   report('unfamiliar-command', at, `${displayName(command.fullName)} requires ${required}`);
 }
 

@@ -3,11 +3,15 @@ import { error } from '../diagnostic/rule.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
 import { adviseOn } from '../sandbox/replacement.ts';
 import { type Expression, spanOf } from '../syntax/tree.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 
 export const UNKNOWN_FUNCTION = error('a library function that does not exist, such as `table.unpack`');
 
-export function reportUnknownFunction(path: string, e: Expression, { globals, report }: Settings): void {
+export function reportUnknownFunction(
+  path: string,
+  e: Expression,
+  { globals, report }: AnalysisSettings,
+): void {
   const owner = path.slice(0, path.lastIndexOf('.'));
   const table = memberOf(globals, owner, '')?.table;
   const known = table?.kind === 'library' ? namesIn(table.members).map((each) => `${owner}.${each}`) : [];

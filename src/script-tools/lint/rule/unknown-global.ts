@@ -5,7 +5,7 @@ import { error } from '../diagnostic/rule.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
 import { adviseOn } from '../sandbox/replacement.ts';
 import { type Expression, spanOf } from '../syntax/tree.ts';
-import type { Settings } from '../value/frame.ts';
+import type { AnalysisSettings } from '../value/frame.ts';
 
 export const UNKNOWN_GLOBAL = error('a global that does not exist in scripts, such as `os` or `print`');
 
@@ -16,7 +16,7 @@ export const UNKNOWN_GLOBAL = error('a global that does not exist in scripts, su
 export function reportUnknownGlobal(
   { name, written }: { readonly name: string; readonly written: Expression },
   globals: LuaTable,
-  { isLibrary, globals: usual, report }: Settings,
+  { isLibrary, globals: usual, report }: AnalysisSettings,
 ): void {
   const { at } = written;
   const text = `unknown global '${name}'`;

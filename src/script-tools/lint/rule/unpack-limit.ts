@@ -4,7 +4,7 @@ import { type Report, warning } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
-import type { Call, Expression, Operation, Variable } from '../syntax/tree.ts';
+import type { BinaryOperation, Call, Expression, Variable } from '../syntax/tree.ts';
 import { type Value, withFacts } from '../value/value.ts';
 
 export const UNPACK_LIMIT = warning(
@@ -17,9 +17,9 @@ export class GrowingArrays {
    * Arrays that the script fills while looping over an unbounded reply, each mapped to the command that returned the
    * reply.
    */
-  readonly #filled = new Map<Variable, string>();
+  readonly #commandByArray = new Map<Variable, string>();
   /** Arrays whose length is compared with a limit. */
-  readonly #capped = new Set<Variable>();
+  readonly #cappedArrays = new Set<Variable>();
   /** The enclosing loops over unbounded replies. */
   readonly #loops: { readonly at: number; readonly command: string }[] = [];
 
@@ -39,25 +39,25 @@ export class GrowingArrays {
    * Records that the script appends to an array. If the array's variable is ever reassigned, as in `batch = {}`, we
    * assume that the array is a batch of limited size.
    */
-  add(array: Expression | undefined): void {
+  recordAppend(array: Expression | undefined): void {
     const variable = variableIn(array);
-    if (variable?.initial?.kind !== 'table' || variable.assignments.length > 0) return;
+    if (variable?.initializer?.kind !== 'table' || variable.assignmentOffsets.length > 0) return;
     const loop = this.#loops.findLast(({ at }) => variable.at < at);
-    if (loop !== undefined) this.#filled.set(variable, loop.command);
+    if (loop !== undefined) this.#commandByArray.set(variable, loop.command);
   }
 
   /**
    * Records a `<` or `>` comparison, which may cap an array's length. Comparing the length with 0 or 1 only tests for
    * an empty array.
    */
-  compare({ left, right }: Operation): void {
+  recordComparison({ left, right }: BinaryOperation): void {
     for (const [side, limit] of [
       [left, right],
       [right, left],
     ] as const) {
       const variable = variableIn(arrayOfLength(side));
       if (variable !== undefined && !(limit.kind === 'number' && limit.value <= 1))
-        this.#capped.add(variable);
+        this.#cappedArrays.add(variable);
     }
   }
 
@@ -66,10 +66,10 @@ export class GrowingArrays {
    * cleared if the script limits its length.
    */
   annotate(variable: Variable, value: Value): Value {
-    if (this.#filled.size === 0 && value.growsWith === undefined) return value;
-    const growsWith = this.#capped.has(variable)
+    if (this.#commandByArray.size === 0 && value.growsWith === undefined) return value;
+    const growsWith = this.#cappedArrays.has(variable)
       ? undefined
-      : (value.growsWith ?? this.#filled.get(variable));
+      : (value.growsWith ?? this.#commandByArray.get(variable));
     return growsWith === value.growsWith ? value : withFacts(value, { growsWith });
   }
 }

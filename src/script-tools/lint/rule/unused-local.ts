@@ -9,7 +9,7 @@ export function checkUnusedLocal(chunk: Chunk, report: Report): void {
   if (isFragment(chunk)) return;
   for (const variables of chunk.locals) {
     // In `local a, b = f()`, an unused `a` is needed to get at `b`.
-    const lastUsed = variables.findLastIndex(({ reads }) => reads > 0);
+    const lastUsed = variables.findLastIndex(({ readCount }) => readCount > 0);
     for (const { kind, name, at } of variables.slice(lastUsed + 1)) {
       if (name.startsWith('_')) continue;
       const what = kind === 'function' ? 'function' : 'variable';

@@ -6,9 +6,12 @@ export const UNUSED_POSITION = warning(
   'an element of KEYS or ARGV that is skipped while later ones are used',
 );
 
-export function checkUnusedPosition({ name, positions, isOpen }: ArgumentUsage, report: Report): void {
-  if (isOpen) return;
-  const used = [...positions.keys()].sort((a, b) => a - b);
+export function checkUnusedPosition(
+  { name, firstUseByIndex, isUsedDynamically }: ArgumentUsage,
+  report: Report,
+): void {
+  if (isUsedDynamically) return;
+  const used = [...firstUseByIndex.keys()].sort((a, b) => a - b);
   let expected = 1;
   for (const position of used) {
     if (position > expected) {
@@ -18,7 +21,7 @@ export function checkUnusedPosition({ name, positions, isOpen }: ArgumentUsage, 
           : `${name}[${expected}] to ${name}[${position - 1}] are`;
       report(
         'unused-position',
-        positions.get(position) as number,
+        firstUseByIndex.get(position) as number,
         `${left} never used, although ${name}[${position}] is; check the index`,
       );
     }

@@ -2,7 +2,7 @@
 import { insert } from '../diagnostic/fix.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
 import type { Statement } from '../syntax/tree.ts';
-import { RESULT_OF } from '../value/builtin.ts';
+import { INFERRER_BY_BUILTIN } from '../value/builtin.ts';
 
 export const UNUSED_RESULT = warning('a discarded result, such as `redis.error_reply(...)` without `return`');
 
@@ -12,7 +12,7 @@ export function checkUnusedResult({ call }: Extract<Statement, { kind: 'call' }>
   const { object, key } = call.callee;
   if (object.kind !== 'name' || object.variable !== undefined || key.kind !== 'string') return;
   const name = `${object.name}.${key.value}`;
-  if (!RESULT_OF.has(name)) return;
+  if (!INFERRER_BY_BUILTIN.has(name)) return;
   const isReply = name.endsWith('_reply');
   const message = isReply
     ? `${name} only builds a reply and does not stop the script; write return ${name}(...)`

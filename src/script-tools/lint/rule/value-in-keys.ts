@@ -3,7 +3,7 @@ import type { Group } from '../../../embedded/core/command/command.ts';
 import { readSyntax } from '../../../embedded/core/command/syntax.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
 import { findArgumentRoles, UNKNOWN_ARGUMENT } from '../syntax/argument-role.ts';
-import { type Request, resolved } from '../syntax/request.ts';
+import { type Request, resolveVariable } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
 import type { TreeIndex } from '../syntax/variable-use.ts';
 import { type ArgumentValues, findMismatch } from '../value/syntax-match.ts';
@@ -24,7 +24,7 @@ export function checkValueInKeys(requests: readonly Request[], uses: TreeIndex, 
   if (values.length === 0) return;
   const others = uses.nodes
     .filter((node): node is Expression => node.kind === 'name' || node.kind === 'index')
-    .filter((e) => !values.includes(e) && uses.variableWith(e) === undefined);
+    .filter((e) => !values.includes(e) && uses.variableInitializedBy(e) === undefined);
   const usedOtherwise = new Set(others.map(positionIn));
   for (const value of values) {
     const position = positionIn(value);
@@ -38,13 +38,13 @@ export function checkValueInKeys(requests: readonly Request[], uses: TreeIndex, 
 function isValueAt(request: Request, position: number): boolean {
   const roles = findArgumentRoles(request);
   if (roles === undefined || roles.keyPositions.includes(position)) return false;
-  const { command, texts } = roles;
+  const { command, constantValues } = roles;
   // SORT's patterns name keys, although no key spec can say which.
   if (command.keys?.some(({ begin }) => begin.kind === 'unknown')) return false;
   if (!KEY_INDEX_GROUPS.has(command.group)) return true;
   const fits = (words: ArgumentValues): boolean =>
-    findMismatch(readSyntax(command), words.slice(1), { isOpen: true, target: undefined }) === undefined;
-  return fits(texts) && !fits(texts.with(position, UNKNOWN_ARGUMENT));
+    findMismatch(readSyntax(command), words.slice(1), { mayHaveMore: true, target: undefined }) === undefined;
+  return fits(constantValues) && !fits(constantValues.with(position, UNKNOWN_ARGUMENT));
 }
 
 /**
@@ -55,7 +55,7 @@ const isNamedAsKey = (e: Expression): boolean => e.kind === 'name' && /key/i.tes
 
 /** Returns 2 for `KEYS[2]`, or for a variable that holds it. */
 function positionIn(e: Expression): number | undefined {
-  const element = resolved(e);
+  const element = resolveVariable(e);
   if (element.kind !== 'index' || element.key.kind !== 'number') return undefined;
   return element.object.kind === 'name' && element.object.name === 'KEYS' ? element.key.value : undefined;
 }

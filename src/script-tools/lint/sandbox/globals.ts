@@ -7,19 +7,19 @@ import {
   logMembers,
   type RunState,
   redisLibrary,
-  SCRIPT_MEMBERS,
+  SCRIPT_ONLY_MEMBERS,
 } from '../../../embedded/scripting/redis-library.ts';
-import { loadGlobals, makeSandbox } from '../../../embedded/scripting/sandbox.ts';
+import { createLoadGlobals, makeSandbox } from '../../../embedded/scripting/sandbox.ts';
 import { LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import { constant, NIL, ofType, TYPE, type Value, withFacts } from '../value/value.ts';
 
 /** A stub host. The linter never runs commands, so its methods do nothing. */
-export const NO_HOST: ScriptHost = {
+export const STUB_HOST: ScriptHost = {
   compat: REDIS_7_0,
-  commandNamed: () => undefined,
+  findCommand: () => undefined,
   call: () => null,
-  mayCall: () => undefined,
+  checkAcl: () => undefined,
   setReplication: () => {},
   log: () => {},
   random: () => 0,
@@ -30,21 +30,21 @@ export const NO_HOST: ScriptHost = {
 export interface Sandboxes {
   /** The VM that compiles scripts to find their syntax errors. */
   readonly vm: LuaVm;
-  readonly script: LuaTable;
+  readonly scriptGlobals: LuaTable;
   readonly function: LuaTable;
   /** The globals while a library loads: only `redis`, with fewer members. */
-  readonly loading: LuaTable;
+  readonly libraryLoadGlobals: LuaTable;
 }
 
 export function makeSandboxes(): Sandboxes {
   const state: RunState = { resp: 2 };
-  const redis = redisLibrary(NO_HOST, state);
+  const redis = redisLibrary(STUB_HOST, state);
   const random = new Random();
-  const { compat } = NO_HOST;
+  const { compat } = STUB_HOST;
   const forScripts = makeSandbox({
     compat,
     clockMs: () => 0,
-    redis: { ...redis, ...SCRIPT_MEMBERS },
+    redis: { ...redis, ...SCRIPT_ONLY_MEMBERS },
     random,
     showsErrorHandler: true,
   });
@@ -52,9 +52,13 @@ export function makeSandboxes(): Sandboxes {
   const register_function = makeRegisterFunction(() => undefined);
   return {
     vm: forScripts.vm,
-    script: forScripts.globals,
+    scriptGlobals: forScripts.globals,
     function: forFunctions.globals,
-    loading: loadGlobals(forFunctions.vm, { register_function, ...logMembers(NO_HOST) }, compat),
+    libraryLoadGlobals: createLoadGlobals(
+      forFunctions.vm,
+      { register_function, ...logMembers(STUB_HOST) },
+      compat,
+    ),
   };
 }
 
@@ -65,11 +69,11 @@ export function makeSandboxes(): Sandboxes {
 export function memberOf(table: LuaTable, name: string, owner: string): Value | undefined {
   const path = owner === '' || owner === '_G' ? name : `${owner}.${name}`;
   const value = table.get(bytes(name));
-  if (value !== undefined) return describe(value, path);
+  if (value !== undefined) return toAbstractValue(value, path);
   return table.metatable === undefined ? withFacts(NIL, { name: path }) : undefined;
 }
 
-function describe(value: LuaValue, name: string): Value {
+function toAbstractValue(value: LuaValue, name: string): Value {
   if (typeof value === 'string' || typeof value === 'number') return constant(value);
   if (typeof value === 'function') return ofType(TYPE.function, { name });
   if (value instanceof LuaTable)

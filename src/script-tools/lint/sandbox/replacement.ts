@@ -2,7 +2,7 @@
 
 import { nearestName } from '../../../base/option-name.ts';
 import { replace } from '../diagnostic/fix.ts';
-import type { Details } from '../diagnostic/rule.ts';
+import type { DiagnosticDetails } from '../diagnostic/rule.ts';
 import type { Span } from '../syntax/tree.ts';
 
 /** Names from other Lua versions and languages that have a direct equivalent. */
@@ -17,7 +17,7 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
 };
 
 /** Advice for names without a direct equivalent. */
-const ADVICE: Readonly<Record<string, string>> = {
+const ADVICE_BY_NAME: Readonly<Record<string, string>> = {
   'table.pack': 'use { ... } instead',
   'math.pow': 'use the ^ operator',
   'math.mod': 'use the % operator',
@@ -33,7 +33,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 export interface Advice {
   /** The text to append to the diagnostic's message. It is empty if there is no advice. */
   readonly suffix: string;
-  readonly details: Details;
+  readonly details: DiagnosticDetails;
 }
 
 /**
@@ -41,7 +41,7 @@ export interface Advice {
  * simply replace it.
  */
 export function adviseOn(name: string, known: readonly string[], span: Span | undefined): Advice {
-  const isKnownMistake = Object.hasOwn(EQUIVALENTS, name) || Object.hasOwn(ADVICE, name);
+  const isKnownMistake = Object.hasOwn(EQUIVALENTS, name) || Object.hasOwn(ADVICE_BY_NAME, name);
   const advise = (text: string, meant?: string): Advice => ({
     suffix: `; ${text}`,
     details: {
@@ -51,7 +51,7 @@ export function adviseOn(name: string, known: readonly string[], span: Span | un
     },
   });
   if (Object.hasOwn(EQUIVALENTS, name)) return advise(`use ${EQUIVALENTS[name]} instead`, EQUIVALENTS[name]);
-  if (Object.hasOwn(ADVICE, name)) return advise(ADVICE[name] as string);
+  if (Object.hasOwn(ADVICE_BY_NAME, name)) return advise(ADVICE_BY_NAME[name] as string);
   // Don't suggest internal names such as `_NAME`.
   const nearest = nearestName(
     name,

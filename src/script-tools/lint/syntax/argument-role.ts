@@ -14,16 +14,18 @@ export const UNKNOWN_ARGUMENT = bytes('\0');
 export interface ArgumentRoles {
   readonly command: Command;
   /** The value of each word that is a constant. */
-  readonly texts: readonly (ByteString | undefined)[];
+  readonly constantValues: readonly (ByteString | undefined)[];
   readonly keyPositions: readonly number[];
 }
 
 /** Returns undefined for an unknown command, or if the source doesn't show which arguments are keys. */
 export function findArgumentRoles({ name, args }: Request): ArgumentRoles | undefined {
-  const texts = [name, ...args.map(textOf)].map((text) => (text === undefined ? undefined : bytes(text)));
+  const constantValues = [name, ...args.map(textOf)].map((text) =>
+    text === undefined ? undefined : bytes(text),
+  );
   const argv: [ByteString, ...ByteString[]] = [
     bytes(name),
-    ...texts.slice(1).map((text) => text ?? UNKNOWN_ARGUMENT),
+    ...constantValues.slice(1).map((text) => text ?? UNKNOWN_ARGUMENT),
   ];
   const container = commandTable.get(name);
   const command = container && resolveSubcommand(container, argv);
@@ -32,7 +34,7 @@ export function findArgumentRoles({ name, args }: Request): ArgumentRoles | unde
   const isOpen = ['call', 'method', 'varargs'].includes(args.at(-1)?.kind ?? '');
   if (isOpen && command.keys.some(({ find }) => find.kind === 'range' && find.lastKey < 0)) return undefined;
   const positions = keyPositions(command.keys, argv) ?? [];
-  return positions.length === 0 ? undefined : { command, texts, keyPositions: positions };
+  return positions.length === 0 ? undefined : { command, constantValues, keyPositions: positions };
 }
 
 /** Returns a request's first key, which isn't its first argument in commands such as `MEMORY USAGE` and `XREAD`. */

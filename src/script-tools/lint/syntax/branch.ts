@@ -16,11 +16,11 @@ export function enclosingBranches(part: unknown, uses: TreeIndex): readonly Bran
   return around.flatMap((statement, i) => {
     if (statement.kind !== 'if') return [];
     const clause = statement.clauses.find((each) => each === around[i - 1]);
-    return [{ statement, clause, block: (clause?.block ?? statement.otherwise) as Block }];
+    return [{ statement, clause, block: (clause?.block ?? statement.elseBlock) as Block }];
   });
 }
 
-export const returns = (part: AncestorNode): boolean =>
+export const hasReturn = (part: AncestorNode): boolean =>
   'statements' in part && part.statements.at(-1)?.kind === 'return';
 
 /**
@@ -33,7 +33,7 @@ export function areMutuallyExclusive(first: Call, second: Call, uses: TreeIndex)
   for (const around of uses.ancestorsOf(first)) {
     if (shared.has(around)) return around.kind === 'if' && isInBlock;
     isInBlock ||= 'statements' in around;
-    if (returns(around)) return true;
+    if (hasReturn(around)) return true;
   }
   return false;
 }
@@ -59,7 +59,7 @@ export function holdsAt(
     const [claim] =
       each.kind === 'call' && calledName(each.call) === 'assert' ? (each.call as Call).args : [];
     if (each.kind !== 'if') return claim !== undefined && outcomeImplying(claim, ofPart) === true;
-    const open = each.clauses.findIndex(({ block }) => !returns(block));
+    const open = each.clauses.findIndex(({ block }) => !hasReturn(block));
     return each.clauses.slice(0, open < 0 ? undefined : open).some((clause) => says(clause) === false);
   };
   return (

@@ -1,7 +1,7 @@
 /**
  * Finds arrays that a script builds or passes to its own functions, and that may still be empty where they are used.
  */
-import { constantInitializer, isDecoded, isEncoded } from './json.ts';
+import { constantInitializer, isJsonDecodeCall, isJsonEncoded } from './json.ts';
 import {
   ARRAY_COMMANDS,
   COUNTING_COMMANDS,
@@ -27,11 +27,11 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
   const lists: PossiblyEmptyArray[] = [];
   for (const variable of uses.variables) {
     if (variable.kind === 'parameter')
-      lists.push({ encoded: undefined, unpacked: unpackedParameter(variable, uses) });
-    else if (isRequest(variable.initial))
-      lists.push({ encoded: undefined, unpacked: unpackedReply(variable, uses) });
-    if (!isEmptyTable(variable.initial)) continue;
-    const roles = uses.of(variable).map((name) => ({ name, ...roleOf(name, uses) }));
+      lists.push({ encoded: undefined, unpacked: findParameterUnpacks(variable, uses) });
+    else if (isRequest(variable.initializer))
+      lists.push({ encoded: undefined, unpacked: findReplyUnpacks(variable, uses) });
+    if (!isEmptyTable(variable.initializer)) continue;
+    const roles = uses.usesOf(variable).map((name) => ({ name, ...classifyArrayUse(name, uses) }));
     const added = roles.filter(({ role }) => role === 'added');
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
     const isFiltered = (used: Name): boolean =>
@@ -64,15 +64,15 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
  * Returns the places where a function calls `unpack` on a parameter that may be an empty array. That is the case if a
  * caller passes decoded JSON or an array reply, and neither the caller nor the function checks its length.
  */
-function unpackedParameter(parameter: Variable, uses: TreeIndex): readonly Name[] {
-  const names = uses.of(parameter);
+function findParameterUnpacks(parameter: Variable, uses: TreeIndex): readonly Name[] {
+  const names = uses.usesOf(parameter);
   const unpacked = names.filter(
-    (name) => roleOf(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
+    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
   );
-  const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(roleOf(name, uses).role);
+  const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role);
   const mayBeEmpty = (arg: Expression | undefined): boolean => {
     if (arg?.kind !== 'name') return mayBeEmptyArray(arg, uses);
-    const others = arg.variable === undefined ? [] : uses.of(arg.variable).filter((name) => name !== arg);
+    const others = arg.variable === undefined ? [] : uses.usesOf(arg.variable).filter((name) => name !== arg);
     return (
       mayBeEmptyArray(constantInitializer(arg), uses) &&
       others.every(isOnlyRead) &&
@@ -90,12 +90,15 @@ function unpackedParameter(parameter: Variable, uses: TreeIndex): readonly Name[
  * Finds `unpack` calls on array replies that may be empty. It covers two cases that the value analysis misses: replies
  * from `redis.pcall`, and replies whose length is only used in a sum.
  */
-function unpackedReply(variable: Variable, uses: TreeIndex): readonly Name[] {
-  const names = uses.of(variable);
-  const unpacked = names.filter((name) => calledName(uses.around(name)) === 'unpack');
-  const isOpen = unpacked.length > 0 && mayBeEmptyArray(variable.initial, uses);
-  if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(roleOf(name, uses).role))) return [];
-  return unpacked.filter((name) => roleOf(name, uses).role === 'unpacked' && !isGuarded(name, false, uses));
+function findReplyUnpacks(variable: Variable, uses: TreeIndex): readonly Name[] {
+  const names = uses.usesOf(variable);
+  const unpacked = names.filter((name) => calledName(uses.parentOf(name)) === 'unpack');
+  const isOpen = unpacked.length > 0 && mayBeEmptyArray(variable.initializer, uses);
+  if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role)))
+    return [];
+  return unpacked.filter(
+    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
+  );
 }
 
 /**
@@ -104,7 +107,7 @@ function unpackedReply(variable: Variable, uses: TreeIndex): readonly Name[] {
  */
 function mayBeEmptyArray(e: Expression | undefined, uses: TreeIndex): boolean {
   const request = requestIn(e);
-  if (request === undefined) return isDecoded(e);
+  if (request === undefined) return isJsonDecodeCall(e);
   const counts = (other: Request | undefined): boolean =>
     other !== undefined && COUNTING_COMMANDS.test(other.name) && isSame(other.args[0], request.args[0]);
   return (
@@ -124,14 +127,14 @@ function isFilter(part: AncestorNode): boolean {
   return condition !== undefined && !(left?.kind === 'binary' && left.operator === '%');
 }
 
-type Role = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
+type ArrayUseKind = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
 
 /**
  * Classifies one use of an array. A use that may be a test for emptiness is `unknown`, which exempts the array from the
  * `empty-list` and `empty-object` rules.
  */
-function roleOf(name: Name, uses: TreeIndex): { readonly role: Role } {
-  const around = uses.around(name);
+function classifyArrayUse(name: Name, uses: TreeIndex): { readonly role: ArrayUseKind } {
+  const around = uses.parentOf(name);
   if (around === undefined) return { role: 'unknown' };
   const called = calledName(around);
   if (called === 'table.insert') return { role: 'added' };
@@ -150,7 +153,7 @@ function roleOf(name: Name, uses: TreeIndex): { readonly role: Role } {
   if (around.kind === 'unary' && around.operator === '#')
     return { role: mayTestForEmpty(around, uses) ? 'unknown' : 'read' };
   if (around.kind === 'index' && around.object === name) {
-    const outer = uses.around(around);
+    const outer = uses.parentOf(around);
     if (outer?.kind === 'assignment' && outer.targets.includes(around))
       return { role: isArrayIndex(around.key) ? 'added' : 'unknown' };
     // Reading `list[1]` may be a test for emptiness, unless it is compared with a string.
@@ -158,16 +161,20 @@ function roleOf(name: Name, uses: TreeIndex): { readonly role: Role } {
     return { role: textOf(around.key) === '1' && !isText ? 'unknown' : 'read' };
   }
   // The array is an item of a returned table.
-  if (uses.around(uses.around(around))?.kind === 'return' && 'value' in around && around.kind === undefined)
+  if (
+    uses.parentOf(uses.parentOf(around))?.kind === 'return' &&
+    'value' in around &&
+    around.kind === undefined
+  )
     return { role: 'read' };
-  return { role: isEncoded(name, uses) ? 'encoded' : 'unknown' };
+  return { role: isJsonEncoded(name, uses) ? 'encoded' : 'unknown' };
 }
 
 /**
  * If a script compares an array's length with a number at least this large, the linter assumes that it is testing for a
  * full batch, not for an empty array.
  */
-const MIN_BATCH = 10;
+const MIN_BATCH_SIZE = 10;
 
 /**
  * Whether a use of `#list`, directly or through a variable, may be a test for emptiness. It isn't one if the length is
@@ -175,9 +182,9 @@ const MIN_BATCH = 10;
  * `#list > limit`.
  */
 function mayTestForEmpty(length: Expression, uses: TreeIndex): boolean {
-  const around = uses.around(length);
-  const variable = uses.variableWith(length);
-  if (variable !== undefined) return uses.of(variable).some((name) => mayTestForEmpty(name, uses));
+  const around = uses.parentOf(length);
+  const variable = uses.variableInitializedBy(length);
+  if (variable !== undefined) return uses.usesOf(variable).some((name) => mayTestForEmpty(name, uses));
   if (around?.kind === 'assignment') return !around.targets.includes(length);
   if (around?.kind !== 'binary') return !/^(?:index|numbers|return|call)$/.test(around?.kind ?? '');
   const isLeft = around.left === length;
@@ -185,7 +192,7 @@ function mayTestForEmpty(length: Expression, uses: TreeIndex): boolean {
   if (isWithUnknown && (isLeft ? /^[+>]$/ : /^[-+]$/).test(around.operator)) return false;
   return /^[-+]$/.test(around.operator)
     ? mayTestForEmpty(around, uses)
-    : !(Number(textOf(around.right)) >= MIN_BATCH);
+    : !(Number(textOf(around.right)) >= MIN_BATCH_SIZE);
 }
 
 /** Whether a table key is an array index, such as `#list + 1` or a loop counter. */
@@ -200,7 +207,7 @@ function isArrayIndex(key: Expression): boolean {
  * Whether the code inside these enclosing nodes may be skipped, because one of them is a condition or a loop that may
  * run zero times. When checking an `unpack` call, a loop over KEYS or ARGV is assumed to run at least once.
  */
-function mayBeSkipped(parts: readonly AncestorNode[], role: Role): boolean {
+function mayBeSkipped(parts: readonly AncestorNode[], role: ArrayUseKind): boolean {
   for (const around of parts) {
     if (around.kind === 'if' || around.kind === 'while') return true;
     if (around.kind === 'each' || around.kind === 'numbers')
@@ -213,8 +220,8 @@ function mayBeSkipped(parts: readonly AncestorNode[], role: Role): boolean {
 function hasCheckedSource(loop: AncestorNode, uses: TreeIndex): boolean {
   if (loop.kind !== 'each' && loop.kind !== 'numbers') return false;
   const isCompared = (name: Name): boolean => {
-    const parent = uses.around(name);
-    const comparison = parent?.kind === 'unary' && parent.operator === '#' ? uses.around(parent) : parent;
+    const parent = uses.parentOf(name);
+    const comparison = parent?.kind === 'unary' && parent.operator === '#' ? uses.parentOf(parent) : parent;
     return (
       name.at < loop.at &&
       comparison?.kind === 'binary' &&
@@ -225,7 +232,7 @@ function hasCheckedSource(loop: AncestorNode, uses: TreeIndex): boolean {
   let isChecked = false;
   walk(loop.values, (node) => {
     isChecked ||=
-      node.kind === 'name' && node.variable !== undefined && uses.of(node.variable).some(isCompared);
+      node.kind === 'name' && node.variable !== undefined && uses.usesOf(node.variable).some(isCompared);
   });
   walk(loop.block, (node) => {
     isChecked ||=
@@ -254,7 +261,7 @@ function isGuarded(part: Name, isFiltered: boolean, uses: TreeIndex): boolean {
     let isMeasured = false;
     walk('condition' in around ? around.condition : around.values, (node, outer) => {
       const isLimit = outer?.kind === 'binary' && outer.operator.startsWith('<') && outer.left === node;
-      const length = node.kind === 'name' ? node.variable?.initial : node;
+      const length = node.kind === 'name' ? node.variable?.initializer : node;
       const list =
         length?.kind === 'unary' && length.operator === '#' && !isLimit ? length.operand : undefined;
       isMeasured ||=
@@ -274,7 +281,7 @@ function isFromArgumentsOrLiteral(e: Expression | undefined): boolean {
     case 'name':
       return e.variable === undefined
         ? /^(?:KEYS|ARGV)$/.test(e.name)
-        : isFromArgumentsOrLiteral(e.variable.initial);
+        : isFromArgumentsOrLiteral(e.variable.initializer);
     case 'call':
       return e.args.some(isFromArgumentsOrLiteral) && !isRequest(e);
     case 'unary':

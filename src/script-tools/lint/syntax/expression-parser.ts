@@ -6,13 +6,13 @@ import { SYMBOL, TOKEN } from '../../../vm/code/token.ts';
 import type { Scopes } from './scope.ts';
 import { ParseError, type TokenReader } from './token-list.ts';
 import {
-  type Binary,
+  type BinaryOperator,
   type Block,
   type Expression,
   type FunctionBody,
   spanOf,
   type TableItem,
-  type Unary,
+  type UnaryOperator,
   type Variable,
 } from './tree.ts';
 
@@ -20,21 +20,21 @@ import {
  * The maximum nesting depth of expressions and blocks. The VM allows 200 levels, but this parser also sees scripts that
  * the VM rejects.
  */
-const MAX_LEVELS = 250;
+const MAX_NESTING_DEPTH = 250;
 /**
  * The maximum length of a chain of operators or calls. In a longer chain, the earlier part becomes an opaque node, so
  * that the tree doesn't get too deep.
  */
-const MAX_CHAIN = 200;
+const MAX_CHAIN_LENGTH = 200;
 
 interface Priority {
-  readonly operator: Binary;
+  readonly operator: BinaryOperator;
   readonly left: number;
   readonly right: number;
 }
 
 const UNARY_PRIORITY = 8;
-const BINARY: ReadonlyMap<number, Priority> = new Map(
+const BINARY_OPERATORS: ReadonlyMap<number, Priority> = new Map(
   (
     [
       [TOKEN.OR, 'or', 1, 1],
@@ -55,7 +55,7 @@ const BINARY: ReadonlyMap<number, Priority> = new Map(
     ] as const
   ).map(([token, operator, left, right]) => [token, { operator, left, right }]),
 );
-const UNARY: ReadonlyMap<number, Unary> = new Map([
+const UNARY_OPERATORS: ReadonlyMap<number, UnaryOperator> = new Map([
   [TOKEN.NOT, 'not'],
   [SYMBOL.MINUS, '-'],
   [SYMBOL.LENGTH, '#'],
@@ -71,7 +71,7 @@ export class ExpressionParser {
   readonly #tokens: TokenReader;
   readonly #scopes: Scopes;
   readonly #readBlock: () => Block;
-  #levels = MAX_LEVELS;
+  #remainingDepth = MAX_NESTING_DEPTH;
 
   /** `readBlock` parses the statements of a function body. */
   constructor(tokens: TokenReader, scopes: Scopes, readBlock: () => Block) {
@@ -81,53 +81,53 @@ export class ExpressionParser {
   }
 
   /** Runs an action one nesting level deeper, and throws if that exceeds the limit. */
-  nested<Result>(action: () => Result): Result {
-    this.#levels--;
+  withNesting<Result>(action: () => Result): Result {
+    this.#remainingDepth--;
     try {
-      if (this.#levels < 0) throw new ParseError(this.#tokens.at);
+      if (this.#remainingDepth < 0) throw new ParseError(this.#tokens.at);
       return action();
     } finally {
-      this.#levels++;
+      this.#remainingDepth++;
     }
   }
 
-  list(): readonly Expression[] {
+  parseList(): readonly Expression[] {
     const found = [this.read()];
     while (this.#tokens.skip(SYMBOL.COMMA)) found.push(this.read());
     return found;
   }
 
   read(limit = 0): Expression {
-    return this.nested(() => this.#operation(limit));
+    return this.withNesting(() => this.#parseOperation(limit));
   }
 
-  #operation(limit: number): Expression {
+  #parseOperation(limit: number): Expression {
     const tokens = this.#tokens;
-    let left = this.#operand();
+    let left = this.#parseOperand();
     for (let length = 1; ; length++) {
-      const priority = BINARY.get(tokens.kind);
+      const priority = BINARY_OPERATORS.get(tokens.kind);
       if (priority === undefined || priority.left <= limit) return left;
       const at = tokens.take().start;
       const right = this.read(priority.right);
-      if (length === MAX_CHAIN) length = 0;
+      if (length === MAX_CHAIN_LENGTH) length = 0;
       left = {
         kind: 'binary',
         at,
         operator: priority.operator,
-        left: length === 0 ? opaque(left) : left,
+        left: length === 0 ? toOpaque(left) : left,
         right,
       };
     }
   }
 
-  #operand(): Expression {
-    const operator = UNARY.get(this.#tokens.kind);
-    if (operator === undefined) return this.#simple();
+  #parseOperand(): Expression {
+    const operator = UNARY_OPERATORS.get(this.#tokens.kind);
+    if (operator === undefined) return this.#parseSimple();
     const at = this.#tokens.take().start;
     return { kind: 'unary', at, operator, operand: this.read(UNARY_PRIORITY) };
   }
 
-  #simple(): Expression {
+  #parseSimple(): Expression {
     const tokens = this.#tokens;
     const { kind, start: at, end } = tokens.current;
     const literal = LITERALS.get(kind);
@@ -137,36 +137,49 @@ export class ExpressionParser {
     }
     if (kind === TOKEN.NUMBER) return { kind: 'number', at, end, value: tokens.take().number };
     if (kind === TOKEN.STRING) return { kind: 'string', at, end, value: tokens.take().text };
-    if (kind === SYMBOL.BRACE_OPEN) return this.#table();
+    if (kind === SYMBOL.BRACE_OPEN) return this.#parseTable();
     if (tokens.skip(TOKEN.FUNCTION))
-      return { kind: 'function', at, body: this.function('plain', at), end: tokens.lastEnd };
-    return this.suffixed();
+      return { kind: 'function', at, body: this.function('plain', at), end: tokens.previousTokenEnd };
+    return this.parseSuffixed();
   }
 
   /** Parses a variable or a parenthesised expression, with any field accesses and calls that follow it. */
-  suffixed(): Expression {
+  parseSuffixed(): Expression {
     const tokens = this.#tokens;
-    let e = this.#prefix();
+    let e = this.#parsePrefix();
     for (let length = 1; ; length++) {
-      if (length % MAX_CHAIN === 0) e = opaque(e);
+      if (length % MAX_CHAIN_LENGTH === 0) e = toOpaque(e);
       const { start: at } = tokens.current;
       switch (tokens.kind) {
         case SYMBOL.DOT:
-          e = this.field(e);
+          e = this.parseField(e);
           break;
         case SYMBOL.BRACKET_OPEN:
-          e = { kind: 'index', at: e.at, object: e, key: this.#key(), end: tokens.lastEnd };
+          e = { kind: 'index', at: e.at, object: e, key: this.#parseKey(), end: tokens.previousTokenEnd };
           break;
         case SYMBOL.COLON: {
           tokens.take();
           const name = tokens.expect(TOKEN.NAME).text;
-          e = { kind: 'method', at, object: e, name, args: this.#arguments(), end: tokens.lastEnd };
+          e = {
+            kind: 'method',
+            at,
+            object: e,
+            name,
+            args: this.#parseArguments(),
+            end: tokens.previousTokenEnd,
+          };
           break;
         }
         case SYMBOL.PAREN_OPEN:
         case SYMBOL.BRACE_OPEN:
         case TOKEN.STRING:
-          e = { kind: 'call', at: e.at, callee: e, args: this.#arguments(), end: tokens.lastEnd };
+          e = {
+            kind: 'call',
+            at: e.at,
+            callee: e,
+            args: this.#parseArguments(),
+            end: tokens.previousTokenEnd,
+          };
           break;
         default:
           return e;
@@ -174,13 +187,13 @@ export class ExpressionParser {
     }
   }
 
-  #prefix(): Expression {
+  #parsePrefix(): Expression {
     const tokens = this.#tokens;
     const { at } = tokens;
     if (!tokens.skip(SYMBOL.PAREN_OPEN)) return this.name();
     const inner = this.read();
     tokens.expect(SYMBOL.PAREN_CLOSE);
-    return { kind: 'group', at, inner, end: tokens.lastEnd };
+    return { kind: 'group', at, inner, end: tokens.previousTokenEnd };
   }
 
   name(): Expression {
@@ -190,46 +203,46 @@ export class ExpressionParser {
   }
 
   /** Parses `.name`, or `:name` in the name of a function statement. */
-  field(object: Expression): Expression {
+  parseField(object: Expression): Expression {
     this.#tokens.take();
     const { text: value, start: at, end } = this.#tokens.expect(TOKEN.NAME);
     return { kind: 'index', at: object.at, object, key: { kind: 'string', at, end, value }, end };
   }
 
-  #key(): Expression {
+  #parseKey(): Expression {
     this.#tokens.expect(SYMBOL.BRACKET_OPEN);
     const key = this.read();
     this.#tokens.expect(SYMBOL.BRACKET_CLOSE);
     return key;
   }
 
-  #arguments(): readonly Expression[] {
+  #parseArguments(): readonly Expression[] {
     const tokens = this.#tokens;
-    if (tokens.kind === TOKEN.STRING || tokens.kind === SYMBOL.BRACE_OPEN) return [this.#simple()];
+    if (tokens.kind === TOKEN.STRING || tokens.kind === SYMBOL.BRACE_OPEN) return [this.#parseSimple()];
     tokens.expect(SYMBOL.PAREN_OPEN);
     if (tokens.skip(SYMBOL.PAREN_CLOSE)) return [];
-    const args = this.list();
+    const args = this.parseList();
     tokens.expect(SYMBOL.PAREN_CLOSE);
     return args;
   }
 
-  #table(): Expression {
+  #parseTable(): Expression {
     const tokens = this.#tokens;
     const { start: at } = tokens.expect(SYMBOL.BRACE_OPEN);
     const items: TableItem[] = [];
     while (tokens.kind !== SYMBOL.BRACE_CLOSE) {
-      items.push(this.#tableItem());
+      items.push(this.#parseTableItem());
       if (!tokens.skip(SYMBOL.COMMA) && !tokens.skip(SYMBOL.SEMICOLON)) break;
     }
     tokens.expect(SYMBOL.BRACE_CLOSE);
-    return { kind: 'table', at, items, end: tokens.lastEnd };
+    return { kind: 'table', at, items, end: tokens.previousTokenEnd };
   }
 
-  #tableItem(): TableItem {
+  #parseTableItem(): TableItem {
     const tokens = this.#tokens;
     let key: Expression | undefined;
-    if (tokens.kind === SYMBOL.BRACKET_OPEN) key = this.#key();
-    else if (tokens.kind === TOKEN.NAME && tokens.following === SYMBOL.EQUALS) {
+    if (tokens.kind === SYMBOL.BRACKET_OPEN) key = this.#parseKey();
+    else if (tokens.kind === TOKEN.NAME && tokens.nextKind === SYMBOL.EQUALS) {
       const { text: value, start: at, end } = tokens.take();
       key = { kind: 'string', at, end, value };
     }
@@ -241,9 +254,9 @@ export class ExpressionParser {
   function(kind: 'plain' | 'method', at: number): FunctionBody {
     return this.#scopes.withinFunction(() => {
       const parameters = kind === 'method' ? [this.#scopes.declare('self', 'parameter', at)] : [];
-      const isVararg = this.#parameters(parameters);
-      this.#scopes.show(...parameters);
-      if (isVararg) this.#scopes.show(this.#scopes.declare('arg', 'parameter', at));
+      const isVararg = this.#parseParameters(parameters);
+      this.#scopes.bringIntoScope(...parameters);
+      if (isVararg) this.#scopes.bringIntoScope(this.#scopes.declare('arg', 'parameter', at));
       const block = this.#readBlock();
       this.#tokens.expect(TOKEN.END);
       return { parameters, isVararg, block, at };
@@ -251,7 +264,7 @@ export class ExpressionParser {
   }
 
   /** Parses the parameters into `into`. Returns whether the list ends with `...`. */
-  #parameters(into: Variable[]): boolean {
+  #parseParameters(into: Variable[]): boolean {
     const tokens = this.#tokens;
     tokens.expect(SYMBOL.PAREN_OPEN);
     let isVararg = false;
@@ -267,6 +280,6 @@ export class ExpressionParser {
   }
 }
 
-function opaque(e: Expression): Expression {
+function toOpaque(e: Expression): Expression {
   return { kind: 'opaque', at: e.at, end: spanOf(e).end };
 }

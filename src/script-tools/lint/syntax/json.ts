@@ -3,7 +3,7 @@ import type { Call, Expression, Name, Variable } from './tree.ts';
 import { calledName, memberName, type TreeIndex } from './variable-use.ts';
 import type { AncestorNode } from './walk.ts';
 
-export const isDecoded = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';
+export const isJsonDecodeCall = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';
 
 /** Returns the `job` in `job.parent.id`. */
 function rootOf(e: Expression): Name | undefined {
@@ -12,14 +12,14 @@ function rootOf(e: Expression): Name | undefined {
 }
 
 /** Returns the `id` in `job.parent.id`. */
-export function lastName(e: Expression | undefined): string | undefined {
+export function lastFieldName(e: Expression | undefined): string | undefined {
   if (e?.kind === 'name') return e.name;
   return e?.kind === 'index' && e.key.kind === 'string' ? e.key.value : undefined;
 }
 
 /** Returns a variable's initialiser, if the variable is never reassigned. */
 export const constantInitializer = (e: Expression | undefined): Expression | undefined =>
-  e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable.initial : undefined;
+  e?.kind === 'name' && e.variable?.assignmentOffsets.length === 0 ? e.variable.initializer : undefined;
 
 /**
  * Whether an expression is a field of decoded JSON, such as `job.id` after `local job = cjson.decode(text)`, or a
@@ -30,7 +30,7 @@ export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<
   if (e?.kind !== 'index') return false;
   if (e.object.kind === 'name' && decoded?.has(e.object.variable)) return true;
   const object = e.object.kind === 'name' ? constantInitializer(e.object) : e.object;
-  return isDecoded(object) || isDecodedField(object, decoded);
+  return isJsonDecodeCall(object) || isDecodedField(object, decoded);
 }
 
 /**
@@ -40,7 +40,7 @@ export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<
 export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
   const [decoded, decoders] = [new Set<unknown>(), new Set<unknown>()];
   const isJson = (e: Expression | undefined): boolean =>
-    isDecoded(e) ||
+    isJsonDecodeCall(e) ||
     (e?.kind === 'name' && decoded.has(e.variable)) ||
     (e?.kind === 'call' && e.callee.kind === 'name' && decoders.has(e.callee.variable));
   for (const node of uses.nodes) {
@@ -50,7 +50,7 @@ export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
     if (!isCaught && !isJson(value)) continue;
     if (node.kind === 'local') {
       const variable = node.variables[isCaught ? 1 : 0];
-      if (variable?.assignments.length === 0) decoded.add(variable);
+      if (variable?.assignmentOffsets.length === 0) decoded.add(variable);
     } else {
       const around = uses.enclosingFunction(node);
       if (around !== undefined && 'variable' in around) decoders.add(around.variable);
@@ -60,16 +60,18 @@ export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
 }
 
 /** The maximum number of nested tables to follow on the way to `cjson.encode`. */
-const MAX_TABLES = 3;
+const MAX_TABLE_DEPTH = 3;
 
 /** Whether a value is passed to `cjson.encode`, directly or inside a table. */
-export function isEncoded(e: Expression, uses: TreeIndex, depth = 0): boolean {
+export function isJsonEncoded(e: Expression, uses: TreeIndex, depth = 0): boolean {
   let inner: unknown = e;
   for (const around of uses.ancestorsOf(e)) {
     if (calledName(around) === 'cjson.encode') return true;
     const holder = containingVariable(inner, around);
     if (holder !== undefined)
-      return depth < MAX_TABLES && uses.of(holder).some((name) => isEncoded(name, uses, depth + 1));
+      return (
+        depth < MAX_TABLE_DEPTH && uses.usesOf(holder).some((name) => isJsonEncoded(name, uses, depth + 1))
+      );
     const isTable =
       around.kind === 'table' || around.kind === 'group' || (around.kind === undefined && 'value' in around);
     if (!isTable) return false;
@@ -82,7 +84,7 @@ export function isEncoded(e: Expression, uses: TreeIndex, depth = 0): boolean {
  * Returns the variable that a value is stored in: `result` in `local result = { list = list }` or `result.list = list`.
  */
 function containingVariable(value: unknown, around: AncestorNode): Variable | undefined {
-  if (around.kind === 'local') return around.variables.find(({ initial }) => initial === value);
+  if (around.kind === 'local') return around.variables.find(({ initializer }) => initializer === value);
   if (around.kind !== 'assignment') return undefined;
   const target = around.targets[around.values.indexOf(value as Expression)];
   return target?.kind === 'index' ? rootOf(target)?.variable : undefined;

@@ -1,5 +1,5 @@
 /** A recursive descent parser that turns a Lua 5.1 chunk into a syntax tree. */
-import { BLOCK_END, SYMBOL, TOKEN } from '../../../vm/code/token.ts';
+import { BLOCK_END_TOKENS, SYMBOL, TOKEN } from '../../../vm/code/token.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import { Scopes } from './scope.ts';
 import { ParseError, type Token, TokenReader } from './token-list.ts';
@@ -23,56 +23,59 @@ class StatementParser {
   readonly #expressions: ExpressionParser;
   #visibleAtEnd: readonly Variable[] | undefined;
   /** Maps each keyword that starts a statement to the function that parses the rest of it. */
-  readonly #statementsByToken = new Map<number, (at: number) => Statement>([
-    [TOKEN.IF, (at) => this.#if(at)],
-    [TOKEN.WHILE, (at) => this.#while(at)],
-    [TOKEN.DO, (at) => ({ kind: 'do', at, block: this.#blockWithEnd() })],
-    [TOKEN.FOR, (at) => this.#for(at)],
-    [TOKEN.REPEAT, (at) => this.#repeat(at)],
-    [TOKEN.FUNCTION, (at) => this.#function(at)],
-    [TOKEN.LOCAL, (at) => (this.#tokens.skip(TOKEN.FUNCTION) ? this.#localFunction(at) : this.#local(at))],
-    [TOKEN.RETURN, (at) => ({ kind: 'return', at, values: this.#returnValues() })],
+  readonly #parserByToken = new Map<number, (at: number) => Statement>([
+    [TOKEN.IF, (at) => this.#parseIf(at)],
+    [TOKEN.WHILE, (at) => this.#parseWhile(at)],
+    [TOKEN.DO, (at) => ({ kind: 'do', at, block: this.#parseBlockWithEnd() })],
+    [TOKEN.FOR, (at) => this.#parseFor(at)],
+    [TOKEN.REPEAT, (at) => this.#parseRepeat(at)],
+    [TOKEN.FUNCTION, (at) => this.#parseFunction(at)],
+    [
+      TOKEN.LOCAL,
+      (at) => (this.#tokens.skip(TOKEN.FUNCTION) ? this.#parseLocalFunction(at) : this.#parseLocal(at)),
+    ],
+    [TOKEN.RETURN, (at) => ({ kind: 'return', at, values: this.#parseReturnValues() })],
     [TOKEN.BREAK, (at) => ({ kind: 'break', at })],
   ]);
 
   constructor(tokens: TokenReader) {
     this.#tokens = tokens;
-    this.#expressions = new ExpressionParser(tokens, this.#scopes, () => this.#statements());
+    this.#expressions = new ExpressionParser(tokens, this.#scopes, () => this.#parseStatements());
   }
 
   readChunk(): Chunk {
-    const statements = [...this.#statements().statements];
+    const statements = [...this.#parseStatements().statements];
     while (this.#tokens.isDraft && this.#tokens.kind !== TOKEN.EOS) {
       this.#tokens.take(); // Skip a stray `end`.
-      statements.push(...this.#statements().statements);
+      statements.push(...this.#parseStatements().statements);
     }
     this.#tokens.expect(TOKEN.EOS);
     return {
       block: { statements },
       locals: this.#locals,
       assignedGlobals: this.#assignedGlobals,
-      names: this.#scopes.names,
+      occurrences: this.#scopes.occurrences,
       visibleAtEnd: this.#visibleAtEnd ?? [],
     };
   }
 
-  #statements(): Block {
-    return this.#expressions.nested(() => {
+  #parseStatements(): Block {
+    return this.#expressions.withNesting(() => {
       const statements: Statement[] = [];
-      while (!BLOCK_END.has(this.#tokens.kind)) {
-        const statement = this.#tokens.isDraft ? this.#draftStatement() : this.#statement();
+      while (!BLOCK_END_TOKENS.has(this.#tokens.kind)) {
+        const statement = this.#tokens.isDraft ? this.#parseDraftStatement() : this.#parseStatement();
         if (statement !== undefined) statements.push(statement);
         this.#tokens.skip(SYMBOL.SEMICOLON);
       }
-      if (this.#tokens.kind === TOKEN.EOS) this.#visibleAtEnd ??= this.#scopes.all();
+      if (this.#tokens.kind === TOKEN.EOS) this.#visibleAtEnd ??= this.#scopes.visibleVariables();
       return { statements };
     });
   }
 
-  #draftStatement(): Statement | undefined {
+  #parseDraftStatement(): Statement | undefined {
     const { at } = this.#tokens;
     try {
-      return this.#statement();
+      return this.#parseStatement();
     } catch (error) {
       if (!(error instanceof ParseError)) throw error;
       this.#tokens.skipLine(at);
@@ -80,73 +83,73 @@ class StatementParser {
     }
   }
 
-  #block(): Block {
-    return this.#scopes.within(() => this.#statements());
+  #parseBlock(): Block {
+    return this.#scopes.within(() => this.#parseStatements());
   }
 
   /** Parses a block and its closing `end`. */
-  #blockWithEnd(): Block {
-    const block = this.#block();
+  #parseBlockWithEnd(): Block {
+    const block = this.#parseBlock();
     this.#tokens.expect(TOKEN.END);
     return block;
   }
 
-  #statement(): Statement {
+  #parseStatement(): Statement {
     const { kind, start: at } = this.#tokens.current;
-    const read = this.#statementsByToken.get(kind);
-    if (read === undefined) return this.#assignmentOrCall(at);
+    const read = this.#parserByToken.get(kind);
+    if (read === undefined) return this.#parseAssignmentOrCall(at);
     this.#tokens.take();
     return read(at);
   }
 
-  #if(at: number): Statement {
+  #parseIf(at: number): Statement {
     const tokens = this.#tokens;
     const clauses: { condition: Expression; block: Block }[] = [];
     do {
       const condition = this.#expressions.read();
       tokens.expect(TOKEN.THEN);
-      clauses.push({ condition, block: this.#block() });
+      clauses.push({ condition, block: this.#parseBlock() });
     } while (tokens.skip(TOKEN.ELSEIF));
-    const otherwise = tokens.skip(TOKEN.ELSE) ? this.#block() : undefined;
+    const elseBlock = tokens.skip(TOKEN.ELSE) ? this.#parseBlock() : undefined;
     tokens.expect(TOKEN.END);
-    return { kind: 'if', at, clauses, otherwise };
+    return { kind: 'if', at, clauses, elseBlock };
   }
 
-  #while(at: number): Statement {
+  #parseWhile(at: number): Statement {
     const condition = this.#expressions.read();
     this.#tokens.expect(TOKEN.DO);
-    const block = this.#blockWithEnd();
-    return { kind: 'while', at, end: this.#tokens.lastEnd, condition, block };
+    const block = this.#parseBlockWithEnd();
+    return { kind: 'while', at, end: this.#tokens.previousTokenEnd, condition, block };
   }
 
   /** Parses `repeat … until`. The condition can see the block's local variables. */
-  #repeat(at: number): Statement {
+  #parseRepeat(at: number): Statement {
     return this.#scopes.within(() => {
-      const block = this.#statements();
+      const block = this.#parseStatements();
       this.#tokens.expect(TOKEN.UNTIL);
       const condition = this.#expressions.read();
-      return { kind: 'repeat', at, end: this.#tokens.lastEnd, condition, block };
+      return { kind: 'repeat', at, end: this.#tokens.previousTokenEnd, condition, block };
     });
   }
 
-  #for(at: number): Statement {
+  #parseFor(at: number): Statement {
     const tokens = this.#tokens;
-    const variables = this.#names('loop');
+    const variables = this.#parseNames('loop');
     const kind = variables.length === 1 && tokens.skip(SYMBOL.EQUALS) ? 'numbers' : 'each';
     if (kind === 'each') tokens.expect(TOKEN.IN);
-    const values = this.#expressions.list();
+    const values = this.#expressions.parseList();
     const [counter, element] = variables;
     if (counter !== undefined) counter.isCounter = kind === 'numbers' || isCallOf('ipairs', values[0]);
-    if (element !== undefined) element.initial = elementOf(values[0], counter);
+    if (element !== undefined) element.initializer = elementOf(values[0], counter);
     tokens.expect(TOKEN.DO);
     const block = this.#scopes.within(() => {
-      this.#scopes.show(...variables);
-      return this.#blockWithEnd();
+      this.#scopes.bringIntoScope(...variables);
+      return this.#parseBlockWithEnd();
     });
-    return { kind, at, end: tokens.lastEnd, variables, values, block };
+    return { kind, at, end: tokens.previousTokenEnd, variables, values, block };
   }
 
-  #names(kind: Variable['kind']): readonly Variable[] {
+  #parseNames(kind: Variable['kind']): readonly Variable[] {
     const names: Variable[] = [];
     do {
       const { text, start } = this.#tokens.expect(TOKEN.NAME);
@@ -156,63 +159,63 @@ class StatementParser {
   }
 
   /** Parses `function a.b:c()` as an assignment to a field. */
-  #function(at: number): Statement {
+  #parseFunction(at: number): Statement {
     const tokens = this.#tokens;
     let target = this.#expressions.name();
-    while (tokens.kind === SYMBOL.DOT) target = this.#expressions.field(target);
+    while (tokens.kind === SYMBOL.DOT) target = this.#expressions.parseField(target);
     const isMethod = tokens.kind === SYMBOL.COLON;
-    if (isMethod) target = this.#expressions.field(target);
+    if (isMethod) target = this.#expressions.parseField(target);
     this.#recordAssignment(target);
     const body = this.#expressions.function(isMethod ? 'method' : 'plain', at);
     return {
       kind: 'assignment',
       at: target.at,
       targets: [target],
-      values: [{ kind: 'function', at, body, end: this.#tokens.lastEnd }],
+      values: [{ kind: 'function', at, body, end: this.#tokens.previousTokenEnd }],
     };
   }
 
-  #localFunction(at: number): Statement {
+  #parseLocalFunction(at: number): Statement {
     const { text, start } = this.#tokens.expect(TOKEN.NAME);
     const variable = this.#scopes.declare(text, 'function', start);
-    this.#scopes.show(variable);
+    this.#scopes.bringIntoScope(variable);
     this.#locals.push([variable]);
     const body = this.#expressions.function('plain', at);
     return { kind: 'function', at, variable, body };
   }
 
-  #local(at: number): Statement {
-    const variables = this.#names('local');
+  #parseLocal(at: number): Statement {
+    const variables = this.#parseNames('local');
     this.#locals.push(variables);
     try {
-      const values = this.#tokens.skip(SYMBOL.EQUALS) ? this.#expressions.list() : [];
-      for (const [i, variable] of variables.entries()) variable.initial = values[i];
+      const values = this.#tokens.skip(SYMBOL.EQUALS) ? this.#expressions.parseList() : [];
+      for (const [i, variable] of variables.entries()) variable.initializer = values[i];
       return { kind: 'local', at, variables, values };
     } finally {
-      this.#scopes.show(...variables); // Declare the variables even if their values failed to parse.
+      this.#scopes.bringIntoScope(...variables); // Declare the variables even if their values failed to parse.
     }
   }
 
-  #returnValues(): readonly Expression[] {
+  #parseReturnValues(): readonly Expression[] {
     const { kind } = this.#tokens;
-    return BLOCK_END.has(kind) || kind === SYMBOL.SEMICOLON ? [] : this.#expressions.list();
+    return BLOCK_END_TOKENS.has(kind) || kind === SYMBOL.SEMICOLON ? [] : this.#expressions.parseList();
   }
 
-  #assignmentOrCall(at: number): Statement {
+  #parseAssignmentOrCall(at: number): Statement {
     const tokens = this.#tokens;
-    const first = this.#expressions.suffixed();
+    const first = this.#expressions.parseSuffixed();
     if (first.kind === 'call' || first.kind === 'method') return { kind: 'call', at, call: first };
     const targets: Expression[] = [first];
-    while (tokens.skip(SYMBOL.COMMA)) targets.push(this.#expressions.suffixed());
+    while (tokens.skip(SYMBOL.COMMA)) targets.push(this.#expressions.parseSuffixed());
     tokens.expect(SYMBOL.EQUALS);
-    const values = this.#expressions.list();
+    const values = this.#expressions.parseList();
     for (const target of targets) this.#recordAssignment(target);
     return { kind: 'assignment', at, targets, values };
   }
 
   #recordAssignment(target: Expression): void {
     if (target.kind === 'name') {
-      if (target.variable !== undefined) this.#scopes.assign(target.variable, target.at);
+      if (target.variable !== undefined) this.#scopes.recordAssignment(target.variable, target.at);
       else this.#assignedGlobals.add(target.name);
     } else if (target.kind !== 'index') throw new ParseError(target.at);
   }

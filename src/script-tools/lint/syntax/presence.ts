@@ -9,11 +9,12 @@ export function isKeyKnownToExist(call: Call, key: Expression, uses: TreeIndex):
   // Comparing the reply for a missing key with `<` or `>` raises an error. So if an `if` starts with such a comparison,
   // the key exists in all of its branches.
   const isRead = (e: Expression): boolean =>
-    READS.test(commandFor(e, key)) && !(e.kind === 'name' && e.variable?.assignments.some((at) => at < e.at));
+    READ_COMMANDS.test(commandFor(e, key)) &&
+    !(e.kind === 'name' && e.variable?.assignmentOffsets.some((at) => at < e.at));
   const isOrdered = (e: Expression | undefined): boolean =>
     e?.kind === 'binary' && /^[<>]/.test(e.operator) && [e.left, e.right].some(isRead);
   return (
-    holdsAt(call, (e) => presenceOf(e, key), uses) ||
+    holdsAt(call, (e) => outcomeImplyingExistence(e, key), uses) ||
     [...uses.ancestorsOf(call)].some((part) => iteratesOverKey(part, key)) ||
     enclosingBranches(call, uses).some(({ statement }) => isOrdered(statement.clauses[0]?.condition))
   );
@@ -27,22 +28,24 @@ function iteratesOverKey(part: AncestorNode, key: Expression): boolean {
   return list ? ARRAY_COMMANDS.test(commandFor(list, key)) : false;
 }
 
-/** For a missing key, the commands in `READS` return nothing, and those in `NUMBERS` return 0 or less. */
-const READS = /^(?:h?get|hmget|hgetall|getex|zscore|zrank|lindex)$/;
-const NUMBERS = /^(?:h?exists|sismember|p?ttl|p?expire|[hlx]len|[sz]card|zcount|[szl]rem|hdel)$/;
+/** For a missing key, the commands in `READ_COMMANDS` return nothing, and those in `NUMERIC_REPLY_COMMANDS` return 0 or less. */
+const READ_COMMANDS = /^(?:h?get|hmget|hgetall|getex|zscore|zrank|lindex)$/;
+const NUMERIC_REPLY_COMMANDS =
+  /^(?:h?exists|sismember|p?ttl|p?expire|[hlx]len|[sz]card|zcount|[szl]rem|hdel)$/;
 
 /** Returns which result of a test (true or false) proves that the key exists, or undefined if neither does. */
-function presenceOf(e: Expression, key: Expression): boolean | undefined {
-  if (e.kind !== 'binary') return READS.test(commandFor(e, key)) ? true : undefined;
+function outcomeImplyingExistence(e: Expression, key: Expression): boolean | undefined {
+  if (e.kind !== 'binary') return READ_COMMANDS.test(commandFor(e, key)) ? true : undefined;
   const { left, operator, right } = e;
   const isEquality = operator === '==' || operator === '~=';
-  if (isEquality && [left, right].some((side) => READS.test(commandFor(side, key))))
+  if (isEquality && [left, right].some((side) => READ_COMMANDS.test(commandFor(side, key))))
     return (operator === '==') !== (right.kind === 'false' || right.kind === 'nil');
   const value = unwrap(left);
   const isDefault = value.kind === 'binary' && value.operator === 'or' && textOf(value.right) === '0';
   const command = commandFor(isDefault ? value.left : value, key);
   const limit = Number(textOf(right));
-  if (!(NUMBERS.test(command) || READS.test(command)) || Number.isNaN(limit)) return undefined;
+  if (!(NUMERIC_REPLY_COMMANDS.test(command) || READ_COMMANDS.test(command)) || Number.isNaN(limit))
+    return undefined;
   const none = command.endsWith('ttl') ? -2 : 0;
   const outcomes: Partial<Record<string, boolean>> = {
     '==': none === limit,
@@ -68,6 +71,7 @@ function commandFor(e: Expression, key: Expression): string {
 /** Looks through variables, parentheses and `tonumber` to the underlying expression. */
 function unwrap(e: Expression): Expression {
   if (e.kind === 'group') return unwrap(e.inner);
-  const inner = e.kind === 'name' ? e.variable?.initial : calledName(e) === 'tonumber' && (e as Call).args[0];
+  const inner =
+    e.kind === 'name' ? e.variable?.initializer : calledName(e) === 'tonumber' && (e as Call).args[0];
   return inner ? unwrap(inner) : e;
 }

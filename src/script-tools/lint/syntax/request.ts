@@ -50,11 +50,12 @@ export function rangeOptions(args: readonly Expression[]): readonly (string | un
  * Replaces a variable that is never reassigned with its simple initialiser: `key` becomes `KEYS[1]` after `local key =
  * KEYS[1]`.
  */
-export function resolved(e: Expression): Expression {
+export function resolveVariable(e: Expression): Expression {
   if (e.kind !== 'name' || e.variable === undefined) return e;
-  const { initial, assignments } = e.variable;
-  const isSimple = initial?.kind === 'name' || initial?.kind === 'index' || initial?.kind === 'binary';
-  return isSimple && assignments.length === 0 ? resolved(initial) : e;
+  const { initializer, assignmentOffsets } = e.variable;
+  const isSimple =
+    initializer?.kind === 'name' || initializer?.kind === 'index' || initializer?.kind === 'binary';
+  return isSimple && assignmentOffsets.length === 0 ? resolveVariable(initializer) : e;
 }
 
 /**
@@ -64,7 +65,7 @@ export function resolved(e: Expression): Expression {
  */
 export function isSame(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;
-  return hasSameForm(a, b) || hasSameForm(resolved(a), resolved(b));
+  return hasSameForm(a, b) || hasSameForm(resolveVariable(a), resolveVariable(b));
 }
 
 function hasSameForm(a: Expression, b: Expression): boolean {
@@ -82,9 +83,9 @@ function hasSameForm(a: Expression, b: Expression): boolean {
  * Whether two keys are certain to differ: they are, or begin with, different elements of KEYS, or they end in different
  * suffixes.
  */
-export function areDifferent(a: Expression | undefined, b: Expression | undefined): boolean {
+export function areDifferentKeys(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;
-  const [left, right] = [resolved(a), resolved(b)];
+  const [left, right] = [resolveVariable(a), resolveVariable(b)];
   if (areDifferentElements(keyPrefixOf(left), right) || areDifferentElements(left, keyPrefixOf(right)))
     return true;
   const [end, other] = [keySuffixOf(left), keySuffixOf(right)];
@@ -98,7 +99,7 @@ function areDifferentElements(a: Expression, b: Expression): boolean {
 
 /** Returns the `KEYS[1]` in `KEYS[1] .. ':lock'`. */
 const keyPrefixOf = (e: Expression): Expression =>
-  e.kind === 'binary' && e.operator === '..' ? resolved(e.left) : e;
+  e.kind === 'binary' && e.operator === '..' ? resolveVariable(e.left) : e;
 
 /** Returns the `:lock` in `KEYS[1] .. ':lock'`. */
 export const keySuffixOf = (e: Expression): string | undefined =>

@@ -5,33 +5,33 @@ export class Scopes {
   /** The variables in scope, innermost last. */
   readonly #visible: Variable[] = [];
   /** The IDs of the enclosing functions, ending with the one being parsed. */
-  readonly #functions = [0];
-  #count = 1;
+  readonly #functionIdStack = [0];
+  #nextFunctionId = 1;
   /** Every declaration and use of a local variable so far. */
-  readonly names: VariableName[] = [];
+  readonly occurrences: VariableName[] = [];
 
   /**
-   * Creates a variable without bringing it into scope. Call `show` for that afterwards, because in `local x = x` the
+   * Creates a variable without bringing it into scope. Call `bringIntoScope` for that afterwards, because in `local x = x` the
    * second `x` refers to the outer variable.
    */
   declare(name: string, kind: Variable['kind'], at: number): Variable {
-    const owner = this.#functions.at(-1) as number;
+    const functionId = this.#functionIdStack.at(-1) as number;
     const variable: Variable = {
       name,
       kind,
       at,
-      owner,
-      reads: 0,
-      assignments: [],
-      initial: undefined,
+      functionId,
+      readCount: 0,
+      assignmentOffsets: [],
+      initializer: undefined,
       isCounter: false,
-      isChangedInside: false,
+      isAssignedInClosure: false,
     };
-    this.names.push({ at, variable });
+    this.occurrences.push({ at, variable });
     return variable;
   }
 
-  show(...variables: readonly Variable[]): void {
+  bringIntoScope(...variables: readonly Variable[]): void {
     this.#visible.push(...variables);
   }
 
@@ -47,16 +47,16 @@ export class Scopes {
 
   /** Runs an action in the scope of a new function. */
   withinFunction<Result>(action: () => Result): Result {
-    this.#functions.push(this.#count++);
+    this.#functionIdStack.push(this.#nextFunctionId++);
     try {
       return this.within(action);
     } finally {
-      this.#functions.pop();
+      this.#functionIdStack.pop();
     }
   }
 
   /** Returns the variables in scope. */
-  all(): readonly Variable[] {
+  visibleVariables(): readonly Variable[] {
     return [...this.#visible];
   }
 
@@ -64,15 +64,15 @@ export class Scopes {
   read(name: string, at: number): Variable | undefined {
     const variable = this.#visible.findLast((each) => each.name === name);
     if (variable === undefined) return undefined;
-    variable.reads++;
-    this.names.push({ at, variable });
+    variable.readCount++;
+    this.occurrences.push({ at, variable });
     return variable;
   }
 
   /** Records an assignment to a variable. */
-  assign(variable: Variable, at: number): void {
-    variable.reads--; // The target was first parsed as an expression, and counted as a read.
-    variable.assignments.push(at);
-    if (variable.owner !== this.#functions.at(-1)) variable.isChangedInside = true;
+  recordAssignment(variable: Variable, at: number): void {
+    variable.readCount--; // The target was first parsed as an expression, and counted as a read.
+    variable.assignmentOffsets.push(at);
+    if (variable.functionId !== this.#functionIdStack.at(-1)) variable.isAssignedInClosure = true;
   }
 }

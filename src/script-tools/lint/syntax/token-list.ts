@@ -1,6 +1,6 @@
 /** Splits Lua source into tokens with their positions, and collects the comments between them. */
 
-import { Lexer, SyntaxFault } from '../../../vm/code/lexer.ts';
+import { Lexer, LuaSyntaxError } from '../../../vm/code/lexer.ts';
 import { TOKEN } from '../../../vm/code/token.ts';
 
 export interface Token {
@@ -32,7 +32,7 @@ export class ParseError {
 export interface TokenList {
   /** The tokens in source order. The last one is always EOS (end of source). */
   readonly tokens: readonly Token[];
-  readonly remarks: readonly CommentSpan[];
+  readonly comments: readonly CommentSpan[];
   /** The offset of a lexical error, if there is one. The token list ends there. */
   readonly lexicalErrorAt: number | undefined;
 }
@@ -40,24 +40,24 @@ export interface TokenList {
 export function readTokens(source: string): TokenList {
   const lexer = new Lexer(source, () => {});
   const tokens: Token[] = [];
-  const remarks: CommentSpan[] = [];
+  const comments: CommentSpan[] = [];
   let lexicalErrorAt: number | undefined;
   let end = 0;
   for (let kind = 0; kind !== TOKEN.EOS; ) {
     try {
       kind = lexer.read();
     } catch (fault) {
-      if (!(fault instanceof SyntaxFault)) throw fault;
+      if (!(fault instanceof LuaSyntaxError)) throw fault;
       kind = TOKEN.EOS;
       lexicalErrorAt = lexer.start;
     }
     const { start, text, number } = lexer;
     const between = start - end < '--'.length ? '' : source.slice(end, start);
-    if (between.includes('--')) remarks.push({ text: between, start: end });
+    if (between.includes('--')) comments.push({ text: between, start: end });
     end = lexer.end;
     tokens.push({ kind, text, number, start, end, line: lexer.line });
   }
-  return { tokens, remarks, lexicalErrorAt };
+  return { tokens, comments, lexicalErrorAt };
 }
 
 /** A cursor over a list of tokens. */
@@ -65,9 +65,9 @@ export class TokenReader {
   readonly #tokens: readonly Token[];
   /** Whether the script is still being typed. If so, blocks may be unclosed, and invalid statements are skipped. */
   readonly isDraft: boolean;
-  #next = 0;
+  #index = 0;
   /** The end offset of the previous token. */
-  lastEnd = 0;
+  previousTokenEnd = 0;
 
   constructor(tokens: readonly Token[], { isDraft = false }: { readonly isDraft?: boolean } = {}) {
     this.#tokens = tokens;
@@ -75,7 +75,7 @@ export class TokenReader {
   }
 
   get current(): Token {
-    return this.#tokens[this.#next] as Token;
+    return this.#tokens[this.#index] as Token;
   }
 
   get kind(): number {
@@ -88,15 +88,15 @@ export class TokenReader {
   }
 
   /** The kind of the token after the current one. */
-  get following(): number {
-    return this.#tokens[this.#next + 1]?.kind ?? TOKEN.EOS;
+  get nextKind(): number {
+    return this.#tokens[this.#index + 1]?.kind ?? TOKEN.EOS;
   }
 
   /** Returns the current token and advances to the next. */
   take(): Token {
     const token = this.current;
-    this.lastEnd = token.end;
-    if (this.#next < this.#tokens.length - 1) this.#next++;
+    this.previousTokenEnd = token.end;
+    if (this.#index < this.#tokens.length - 1) this.#index++;
     return token;
   }
 
@@ -118,7 +118,7 @@ export class TokenReader {
    */
   skipLine(start: number): void {
     if (this.at === start) this.take();
-    const line = this.#tokens[this.#next - 1]?.line;
+    const line = this.#tokens[this.#index - 1]?.line;
     while (this.kind !== TOKEN.EOS && this.current.line === line) this.take();
   }
 }

@@ -9,20 +9,20 @@ export interface Variable {
   readonly kind: 'local' | 'function' | 'parameter' | 'loop';
   readonly at: number;
   /** The ID of the function that declares this variable. Functions are numbered in source order. */
-  readonly owner: number;
+  readonly functionId: number;
   /** The number of places that read the variable. */
-  reads: number;
+  readCount: number;
   /** The offsets where the variable is reassigned. */
-  readonly assignments: number[];
+  readonly assignmentOffsets: number[];
   /**
    * The expression that initialises the variable in its `local` statement. For the value variable of a `pairs` or
    * `ipairs` loop, this is the equivalent expression `list[i]`.
    */
-  initial: Expression | undefined;
+  initializer: Expression | undefined;
   /** Whether this is the variable of a numeric `for`, or the index of an `ipairs` loop. */
   isCounter: boolean;
   /** Whether a nested function assigns to this variable. If so, any function call may change its value. */
-  isChangedInside: boolean;
+  isAssignedInClosure: boolean;
 }
 
 export interface FunctionBody {
@@ -42,10 +42,15 @@ export type Expression =
   | Name
   | Index
   | Call
-  | Method
+  | MethodCall
   | { readonly kind: 'group'; readonly at: number; readonly end: number; readonly inner: Expression }
-  | { readonly kind: 'unary'; readonly at: number; readonly operator: Unary; readonly operand: Expression }
-  | Operation
+  | {
+      readonly kind: 'unary';
+      readonly at: number;
+      readonly operator: UnaryOperator;
+      readonly operand: Expression;
+    }
+  | BinaryOperation
   | TableConstructor;
 
 /** A range of offsets in the source; `end` is exclusive. */
@@ -96,7 +101,7 @@ export interface Call {
 }
 
 /** A method call: `object:name(args)`. */
-export interface Method {
+export interface MethodCall {
   readonly kind: 'method';
   readonly at: number;
   readonly end: number;
@@ -105,16 +110,16 @@ export interface Method {
   readonly args: readonly Expression[];
 }
 
-export type Unary = '-' | 'not' | '#';
-export type Binary =
+export type UnaryOperator = '-' | 'not' | '#';
+export type BinaryOperator =
   | ('+' | '-' | '*' | '/' | '%' | '^' | '..')
   | ('==' | '~=' | '<' | '<=' | '>' | '>=')
   | ('and' | 'or');
 
-export interface Operation {
+export interface BinaryOperation {
   readonly kind: 'binary';
   readonly at: number;
-  readonly operator: Binary;
+  readonly operator: BinaryOperator;
   readonly left: Expression;
   readonly right: Expression;
 }
@@ -170,7 +175,7 @@ export interface If {
   readonly kind: 'if';
   readonly at: number;
   readonly clauses: readonly { readonly condition: Expression; readonly block: Block }[];
-  readonly otherwise: Block | undefined;
+  readonly elseBlock: Block | undefined;
 }
 
 /** A loop. `end` is the offset just after it. */
@@ -212,7 +217,7 @@ export interface Chunk {
    * All occurrences of local variables, in parse order. This includes those in incomplete statements that were left out
    * of the tree.
    */
-  readonly names: readonly VariableName[];
+  readonly occurrences: readonly VariableName[];
   /** The variables in scope at the end of the text, innermost last. */
   readonly visibleAtEnd: readonly Variable[];
 }

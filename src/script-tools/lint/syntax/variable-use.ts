@@ -7,7 +7,7 @@ export class TreeIndex {
   /** All nodes in source order, parents before their children. */
   readonly nodes: readonly AncestorNode[];
   readonly #parents = new Map<unknown, AncestorNode>();
-  readonly #names = new Map<Variable, Name[]>();
+  readonly #usesByVariable = new Map<Variable, Name[]>();
 
   constructor(block: Block) {
     const nodes: AncestorNode[] = [];
@@ -15,16 +15,16 @@ export class TreeIndex {
       nodes.push(node);
       if (around !== undefined) this.#parents.set(node, around);
       if (node.kind !== 'name' || node.variable === undefined) return;
-      const known = this.#names.get(node.variable);
-      if (known === undefined) this.#names.set(node.variable, [node]);
+      const known = this.#usesByVariable.get(node.variable);
+      if (known === undefined) this.#usesByVariable.set(node.variable, [node]);
       else known.push(node);
     });
     this.nodes = nodes;
   }
 
   /** Returns every use of a variable, including assignments to it. */
-  of(variable: Variable): readonly Name[] {
-    return this.#names.get(variable) ?? [];
+  usesOf(variable: Variable): readonly Name[] {
+    return this.#usesByVariable.get(variable) ?? [];
   }
 
   /**
@@ -32,21 +32,21 @@ export class TreeIndex {
    * call are not included.
    */
   valuesOf(variable: Variable): readonly Expression[] {
-    const later = this.of(variable).map((name) => {
-      const around = this.around(name);
+    const later = this.usesOf(variable).map((name) => {
+      const around = this.parentOf(name);
       return around?.kind === 'assignment' ? around.values[around.targets.indexOf(name)] : undefined;
     });
-    return [variable.initial, ...later].filter((value) => value !== undefined);
+    return [variable.initializer, ...later].filter((value) => value !== undefined);
   }
 
   get variables(): Iterable<Variable> {
-    return this.#names.keys();
+    return this.#usesByVariable.keys();
   }
 
   /** Returns a node's parent, skipping parentheses. */
-  around(part: unknown): AncestorNode | undefined {
+  parentOf(part: unknown): AncestorNode | undefined {
     const around = this.#parents.get(part);
-    return around?.kind === 'group' ? this.around(around) : around;
+    return around?.kind === 'group' ? this.parentOf(around) : around;
   }
 
   /** Yields a node's ancestors, innermost first. */
@@ -68,9 +68,9 @@ export class TreeIndex {
   ): readonly { readonly call: Call; readonly parameters: readonly Variable[] }[] {
     const around = this.enclosingFunction(part);
     if (around?.kind !== 'function') return [];
-    const variable = 'variable' in around ? around.variable : this.variableFor(around);
-    return (variable === undefined ? [] : this.of(variable)).flatMap((name) => {
-      const call = this.around(name);
+    const variable = 'variable' in around ? around.variable : this.constantInitializedBy(around);
+    return (variable === undefined ? [] : this.usesOf(variable)).flatMap((name) => {
+      const call = this.parentOf(name);
       const isCalled =
         call?.kind === 'call' &&
         'callee' in call &&
@@ -81,14 +81,14 @@ export class TreeIndex {
   }
 
   /** Returns the local variable that an expression initialises, if that variable is never reassigned. */
-  variableFor(value: Expression): Variable | undefined {
-    const variable = this.variableWith(value);
-    return variable?.assignments.length === 0 ? variable : undefined;
+  constantInitializedBy(value: Expression): Variable | undefined {
+    const variable = this.variableInitializedBy(value);
+    return variable?.assignmentOffsets.length === 0 ? variable : undefined;
   }
 
   /** Returns the local variable that an expression initialises. */
-  variableWith(value: Expression): Variable | undefined {
-    const around = this.around(value);
+  variableInitializedBy(value: Expression): Variable | undefined {
+    const around = this.parentOf(value);
     return around?.kind === 'local' ? around.variables[around.values.indexOf(value)] : undefined;
   }
 
@@ -96,8 +96,8 @@ export class TreeIndex {
    * Returns the field name that a value is stored under: `id` in `{ id = value }` or `redis.call('HSET', key, 'id',
    * value)`.
    */
-  fieldFor(value: Expression): string | undefined {
-    const around = this.around(value);
+  fieldNameFor(value: Expression): string | undefined {
+    const around = this.parentOf(value);
     if (around?.kind === 'call' && 'args' in around) {
       const before = around.args[around.args.indexOf(value) - 1];
       return before?.kind === 'string' ? before.value : undefined;
@@ -131,19 +131,19 @@ export function memberName(e: Expression | undefined): string | undefined {
 function globalName(e: Expression | undefined): string | undefined {
   if (e?.kind !== 'name') return undefined;
   if (e.variable === undefined) return e.name;
-  return e.variable.kind === 'local' && e.variable.assignments.length === 0
-    ? globalName(e.variable.initial)
+  return e.variable.kind === 'local' && e.variable.assignmentOffsets.length === 0
+    ? globalName(e.variable.initializer)
     : undefined;
 }
 
 /** Resolves an alias of a library function, such as `local call = redis.call`. */
-function resolveAlias({ initial, assignments }: Variable): string | undefined {
-  return assignments.length === 0 ? memberName(initial) : undefined;
+function resolveAlias({ initializer, assignmentOffsets }: Variable): string | undefined {
+  return assignmentOffsets.length === 0 ? memberName(initializer) : undefined;
 }
 
 /** Whether a node calls one of the script's own functions. */
 export function isCallOfLocalFunction(part: AncestorNode): part is Call {
   if (part.kind !== 'call' || !('callee' in part) || part.callee.kind !== 'name') return false;
   const { variable } = part.callee;
-  return variable?.kind === 'function' || variable?.initial?.kind === 'function';
+  return variable?.kind === 'function' || variable?.initializer?.kind === 'function';
 }

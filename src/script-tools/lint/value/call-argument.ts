@@ -12,19 +12,19 @@ export interface CallArgument {
   readonly value: Value;
   readonly at: number;
   /** The argument's expression. Undefined for the extra values of an expression with multiple results. */
-  readonly written: Expression | undefined;
+  readonly expression: Expression | undefined;
 }
 
 export interface CallArguments {
   readonly words: readonly CallArgument[];
   /** An unknown number of further arguments may follow. */
-  readonly isOpen: boolean;
+  readonly mayHaveMore: boolean;
   /** The offset of a trailing `unpack` whose array may be unexpectedly empty. */
   readonly mayUnpackNothing?: number | undefined;
 }
 
-export function toCallArgument(value: Value, at: number, written?: Expression): CallArgument {
-  return { text: textOf(value), value, at, written };
+export function toCallArgument(value: Value, at: number, expression?: Expression): CallArgument {
+  return { text: textOf(value), value, at, expression };
 }
 
 /** Describes where a key that is not in KEYS comes from, for a message. */
@@ -49,12 +49,12 @@ function textOf({ constant }: Value): ByteString | undefined {
 
 /** The fix that replaces a misspelt word, if it is written as a string literal. */
 export function spellingFix(
-  { written, text = bytes('') }: CallArgument,
+  { expression, text = bytes('') }: CallArgument,
   meant: string | undefined,
 ): Fix | undefined {
-  if (meant === undefined || written?.kind !== 'string') return undefined;
-  const isPlain = written.end - written.at === text.length + 2;
+  if (meant === undefined || expression?.kind !== 'string') return undefined;
+  const isPlain = expression.end - expression.at === text.length + 2;
   return isPlain
-    ? replace(`Replace with ${meant}`, { start: written.at + 1, end: written.end - 1 }, meant)
+    ? replace(`Replace with ${meant}`, { start: expression.at + 1, end: expression.end - 1 }, meant)
     : undefined;
 }

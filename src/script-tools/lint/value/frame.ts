@@ -16,13 +16,13 @@ export interface Frame {
   /** The globals that are visible in this function. */
   readonly globals: LuaTable;
   /** Whether the function's return value becomes the reply to the client. */
-  readonly isReply: boolean;
+  readonly returnsReply: boolean;
   /** Whether the script or function has the `no-writes` flag. */
   readonly isReadonly: boolean;
   /** The union of the values in the function's `return` statements so far. */
-  returns: Value | undefined;
+  returnValue: Value | undefined;
   /** The first write command in the function. */
-  writes: string | undefined;
+  firstWriteCommand: string | undefined;
 }
 
 /** A function that a library registers. */
@@ -31,7 +31,7 @@ export interface Callback {
 }
 
 /** Hooks that the analysis calls if `--target` names a service or another kind of server, such as Dragonfly. */
-export interface ServiceCheck {
+export interface PortabilityHooks {
   /**
    * Called for each command, with its keys. `isCaught` means that the script uses `redis.pcall`, and so can continue
    * after an error.
@@ -40,11 +40,11 @@ export interface ServiceCheck {
   /** Called for each call of a built-in function. */
   call(name: string, at: number, values: readonly Value[]): void;
   /** Called for each call of one of the script's own functions, with the arguments. */
-  pass(parameters: readonly Variable[], values: readonly Value[]): void;
+  onHelperCall(parameters: readonly Variable[], values: readonly Value[]): void;
 }
 
 /** One of the script's own functions, with the context needed to analyse it again. */
-export interface Helper {
+export interface HelperFunction {
   readonly body: FunctionBody;
   /** The variables in scope where the function is defined. */
   readonly environment: Environment;
@@ -61,7 +61,7 @@ export interface HelperCalls {
 }
 
 /** The settings that stay fixed while a script is analysed. */
-export interface Settings {
+export interface AnalysisSettings {
   readonly report: Report;
   /**
    * Called for each value that the script returns. `values` holds the inferred values of the items in table
@@ -83,7 +83,7 @@ export interface Settings {
   /**
    * The portability checks. Undefined unless `--target` names a service or another kind of server, such as Dragonfly.
    */
-  readonly portability?: ServiceCheck | undefined;
+  readonly portability?: PortabilityHooks | undefined;
   /**
    * A cache of command calls that are known to match their command's syntax, because the scripts of a project often
    * repeat the same calls.
@@ -94,9 +94,9 @@ export interface Settings {
   /** Whether a function is being analysed again, this time with the values that its callers pass. */
   readonly isFollowingCalls?: boolean;
   /** Global variables that the user has declared. */
-  readonly declared: ReadonlySet<string>;
+  readonly declaredGlobals: ReadonlySet<string>;
   /** Globals that the script assigns to. The assignment is already an error, so reading them isn't reported again. */
-  readonly assigned: ReadonlySet<string>;
+  readonly assignedGlobals: ReadonlySet<string>;
   readonly isLibrary: boolean;
   /**
    * The globals that are visible inside functions. In a function library, they differ from the globals that the

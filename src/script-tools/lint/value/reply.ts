@@ -6,19 +6,19 @@
 import type { Command } from '../../../embedded/core/command/command.ts';
 import {
   type ListLength,
+  parseReplyNotation,
   type ReplyCase,
-  type ReplyForm,
-  readReply,
+  type ReplyShape,
 } from '../../../embedded/core/command/reply-form.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
 import { isSame } from '../syntax/request.ts';
 import type { CallArguments } from './call-argument.ts';
 import { isOptional } from './syntax-match.ts';
 import {
-  FORM,
-  formOf,
   NUMBER,
   ofType,
+  REPLY_FORM,
+  replyFormOf,
   SOURCE,
   STRING,
   TYPE,
@@ -28,38 +28,38 @@ import {
 } from './value.ts';
 
 const { reply } = SOURCE;
-const TEXT = withFacts(STRING, { sources: reply });
+const STRING_REPLY = withFacts(STRING, { sources: reply });
 
 /** Infers the reply to a command call. */
-export function replyOf(command: Command, request: CallArguments): Value {
-  const cases = readReply(command.reply ?? 'other');
-  const values = cases.map(({ form }) => luaValue(form, request));
+export function inferReply(command: Command, request: CallArguments): Value {
+  const cases = parseReplyNotation(command.reply ?? 'other');
+  const values = cases.map(({ shape }) => luaValue(shape, request));
   const value =
     cases.length === 1 ? (values[0] as Value) : selectReply(values, cases, optionsOf(command, request));
   const growsWith = isUnbounded(command.fullName, value, request) ? command.fullName : undefined;
   if (value === UNKNOWN) return growsWith === undefined ? value : withFacts(value, { growsWith });
-  const repliedAt = value.table?.kind === 'list' ? request.words[0]?.at : value.repliedAt;
-  return withFacts(value, { command: command.fullName, repliedAt, growsWith });
+  const commandOffset = value.table?.kind === 'list' ? request.words[0]?.at : value.commandOffset;
+  return withFacts(value, { command: command.fullName, commandOffset, growsWith });
 }
 
 /** Commands that return every matching element, each paired with the option that limits the size of the reply. */
-const LIMITED_BY: readonly (readonly [commands: RegExp, option: string])[] = [
+const LIMIT_OPTION_BY_COMMAND: readonly (readonly [commands: RegExp, option: string])[] = [
   [/^(?:z(?:rev)?rangeby(?:score|lex)|sort(?:_ro)?|z(?:diff|inter|union))$/, 'LIMIT'],
   [/^(?:x(?:rev)?range|geosearch|georadius\w*)$/, 'COUNT'],
 ];
 
 /** Whether a reply can grow with the stored data, because nothing in the command limits its length. */
-function isUnbounded(name: string, { table }: Value, { words, isOpen }: CallArguments): boolean {
+function isUnbounded(name: string, { table }: Value, { words, mayHaveMore }: CallArguments): boolean {
   if (table?.kind === 'list' && table.length === 'unbounded') return true;
   const options = (): readonly (string | undefined)[] =>
     words.slice(2).map(({ text }) => text?.toUpperCase());
   const isByValue = name === 'zrange' && options().some((each) => each === 'BYSCORE' || each === 'BYLEX');
-  const limit = isByValue ? 'LIMIT' : LIMITED_BY.find(([commands]) => commands.test(name))?.[1];
+  const limit = isByValue ? 'LIMIT' : LIMIT_OPTION_BY_COMMAND.find(([commands]) => commands.test(name))?.[1];
   // An index range is unbounded if it runs from a fixed start to the end of the collection.
   if (limit === undefined)
     return /^(?:l|z|zrev)range$/.test(name) && Number(words[2]?.text) >= 0 && Number(words[3]?.text) < 0;
   const [, , from, to] = words;
-  if (isOpen || isSame(from?.written, to?.written) || options().includes('STORE')) return false;
+  if (mayHaveMore || isSame(from?.expression, to?.expression) || options().includes('STORE')) return false;
   const at = options().indexOf(limit);
   return at < 0
     ? !options().slice(2).includes(undefined)
@@ -70,49 +70,49 @@ function isUnbounded(name: string, { table }: Value, { words, isOpen }: CallArgu
 function selectReply(
   values: readonly Value[],
   cases: readonly ReplyCase[],
-  { isKnown, has }: Options,
+  { areAllConstant, has }: CallOptions,
 ): Value {
-  if (!isKnown) return mergeReplies(values);
+  if (!areAllConstant) return mergeReplies(values);
   return values[cases.findLastIndex(({ options }) => options.length === 0 || options.some(has))] as Value;
 }
 
 /** Returns every reply that a command can have, with any options. */
-export function repliesOf({ fullName, reply: forms = 'other' }: Command): readonly Value[] {
+export function possibleRepliesOf({ fullName, reply: forms = 'other' }: Command): readonly Value[] {
   const page = scanReplyOf(fullName);
-  const request: CallArguments = { words: [], isOpen: true };
-  return page === undefined ? readReply(forms).map(({ form }) => luaValue(form, request)) : [page];
+  const request: CallArguments = { words: [], mayHaveMore: true };
+  return page === undefined ? parseReplyNotation(forms).map(({ shape }) => luaValue(shape, request)) : [page];
 }
 
-function luaValue(form: ReplyForm, request: CallArguments): Value {
+function luaValue(form: ReplyShape, request: CallArguments): Value {
   switch (form.kind) {
     case 'integer':
       return NUMBER;
     case 'string':
     case 'double':
     case 'choice':
-      return TEXT;
+      return STRING_REPLY;
     case 'decimal':
-      return withFacts(TEXT, { fraction: 'likely' });
+      return withFacts(STRING_REPLY, { fraction: 'likely' });
     case 'status':
       return ofType(TYPE.table, { table: { kind: 'status' } });
     case 'map':
-      return list(TEXT, 'unbounded');
+      return arrayValue(STRING_REPLY, 'unbounded');
     case 'tuple':
-      return list(form.forms.every(({ kind }) => kind === 'integer') ? NUMBER : TEXT, 'given');
+      return arrayValue(form.shapes.every(({ kind }) => kind === 'integer') ? NUMBER : STRING_REPLY, 'given');
     case 'list': {
       const isWhole = form.length === 'any' && isWholeRange(request);
-      const element = form.element.kind === 'tuple' ? TEXT : luaValue(form.element, request);
-      return list(element, isWhole ? 'unbounded' : form.length);
+      const element = form.element.kind === 'tuple' ? STRING_REPLY : luaValue(form.element, request);
+      return arrayValue(element, isWhole ? 'unbounded' : form.length);
     }
     case 'optional': {
-      const value = luaValue(form.form, request);
+      const value = luaValue(form.shape, request);
       const { types, likely } = value;
-      const repliedAt = request.words[0]?.at;
+      const commandOffset = request.words[0]?.at;
       return withFacts(value, {
         types: types | TYPE.false,
         likely: likely | TYPE.false,
         sources: reply,
-        repliedAt,
+        commandOffset,
       });
     }
     case 'other':
@@ -120,7 +120,7 @@ function luaValue(form: ReplyForm, request: CallArguments): Value {
   }
 }
 
-function list(element: Value, length: ListLength): Value {
+function arrayValue(element: Value, length: ListLength): Value {
   return ofType(TYPE.table, { table: { kind: 'list', element, length } });
 }
 
@@ -129,9 +129,9 @@ function isWholeRange({ words }: CallArguments): boolean {
   return words[2]?.text === '0' && words[3]?.text === '-1';
 }
 
-interface Options {
+interface CallOptions {
   /** Whether all options of the call are constants. */
-  readonly isKnown: boolean;
+  readonly areAllConstant: boolean;
   /**
    * Whether the call has an option such as `GET`. A lower-case name refers to an optional argument such as `count`,
    * which is assumed to be present if the call has any optional arguments.
@@ -139,9 +139,9 @@ interface Options {
   readonly has: (name: string) => boolean;
 }
 
-function optionsOf(command: Command, { words, isOpen }: CallArguments): Options {
+function optionsOf(command: Command, { words, mayHaveMore }: CallArguments): CallOptions {
   const { arity, fullName } = command;
-  if (!isOpen && words.length === Math.abs(arity)) return { isKnown: true, has: () => false };
+  if (!mayHaveMore && words.length === Math.abs(arity)) return { areAllConstant: true, has: () => false };
   const args = readSyntax(command);
   const first = args.findIndex(isOptional);
   const taking = new Set(tokensWithValue(args));
@@ -153,7 +153,10 @@ function optionsOf(command: Command, { words, isOpen }: CallArguments): Options 
   // constant, assume that later non-constant arguments are elements, not options.
   const hasMore = args.slice(first).some((each) => !isOptional(each));
   const isKnown = hasMore ? found[0] !== undefined : !found.includes(undefined);
-  return { isKnown: isKnown && !isOpen, has: (name) => name === name.toLowerCase() || found.includes(name) };
+  return {
+    areAllConstant: isKnown && !mayHaveMore,
+    has: (name) => name === name.toLowerCase() || found.includes(name),
+  };
 }
 
 function tokensWithValue(args: readonly Argument[]): readonly string[] {
@@ -184,19 +187,21 @@ function hasSameType(a: Value, b: Value): boolean {
  * Adapts a reply for `redis.pcall`, which returns errors as tables. Scripts are expected to check for errors, so the
  * table type is added to `types` but not to `likely`, where it would trigger type errors.
  */
-export function orError(value: Value): Value {
+export function withPcallError(value: Value): Value {
   if (value.types === UNKNOWN.types) return value;
   return withFacts(value, {
     types: value.types | TYPE.table,
     table: undefined,
-    form: formOf(value) | FORM.error,
+    replyForm: replyFormOf(value) | REPLY_FORM.error,
   });
 }
 
-const ELEMENTS = ofType(TYPE.table, { table: { kind: 'list', element: TEXT, length: 'any' } });
+const STRING_ARRAY_REPLY = ofType(TYPE.table, {
+  table: { kind: 'list', element: STRING_REPLY, length: 'any' },
+});
 /** The reply of SCAN and its relatives: a cursor, which is a string, and an array. */
 const SCAN_REPLY = ofType(TYPE.table, {
-  table: { kind: 'list', element: UNKNOWN, length: 'given', items: [TEXT, ELEMENTS] },
+  table: { kind: 'list', element: UNKNOWN, length: 'given', items: [STRING_REPLY, STRING_ARRAY_REPLY] },
 });
 
 /** Returns the reply of SCAN, HSCAN, SSCAN or ZSCAN, and undefined for other commands. */

@@ -12,11 +12,11 @@ import type { Target } from '../diagnostic/target.ts';
  * The kind of argument expected: an option, a value of some type, or `nothing` at the end. `positive` is an integer
  * above 0.
  */
-export type Expected = 'option' | 'integer' | 'positive' | 'double' | 'id' | 'text' | 'nothing';
+export type ExpectedType = 'option' | 'integer' | 'positive' | 'double' | 'id' | 'text' | 'nothing';
 
 /** The argument that was expected where the match failed. */
 export interface ExpectedArgument {
-  readonly type: Expected;
+  readonly type: ExpectedType;
   /** The option's keyword, or the argument's name. */
   readonly name: string;
 }
@@ -24,9 +24,9 @@ export interface ExpectedArgument {
 export interface Mismatch {
   /** The index of the wrong argument, or the number of arguments if one is missing. */
   readonly index: number;
-  readonly wanted: ExpectedArgument;
+  readonly expected: ExpectedArgument;
   /** The options that would be valid at that index. */
-  readonly options: readonly string[];
+  readonly validOptions: readonly string[];
 }
 
 /** The values of a call's arguments. Non-constant arguments are undefined. */
@@ -36,7 +36,7 @@ export type ArgumentValues = readonly (ByteString | undefined)[];
  * Maps an argument's type in the command table (what the server really accepts, or else the documented type) to the
  * check to apply.
  */
-const EXPECTED: Readonly<Record<string, Expected>> = {
+const EXPECTED_TYPE_BY_ARGUMENT_TYPE: Readonly<Record<string, ExpectedType>> = {
   integer: 'integer',
   'unix-time': 'integer',
   double: 'double',
@@ -44,13 +44,13 @@ const EXPECTED: Readonly<Record<string, Expected>> = {
   id: 'id',
 };
 /** Arguments that give the number of repetitions of the next argument, such as `numkeys`. */
-const COUNT = /^num(keys|fields|values)$/;
+const COUNT_ARGUMENT_PATTERN = /^num(keys|fields|values)$/;
 /** Score bounds, which may be exclusive, as in `(1`. */
 const SCORE_LIMITS = new Set(['min', 'max']);
 
 export interface MatchOptions {
   /** Whether an unknown number of further arguments may follow. */
-  readonly isOpen: boolean;
+  readonly mayHaveMore: boolean;
   readonly target: Pick<Target, 'release'> | undefined;
 }
 
@@ -60,7 +60,9 @@ export function findMismatch(
   texts: ArgumentValues,
   matching: MatchOptions,
 ): Mismatch | undefined {
-  return isPlainRequest(syntax, texts, matching) ? undefined : new Matcher(texts, matching).match(syntax);
+  return isPlainRequest(syntax, texts, matching)
+    ? undefined
+    : new SyntaxMatcher(texts, matching).match(syntax);
 }
 
 /**
@@ -76,7 +78,7 @@ function isPlainRequest(
   const fits = (argument: Argument): boolean => {
     if (isOptional(argument)) return true;
     const { name, type, token, parts } = argument;
-    if (token !== undefined || type === 'oneof' || COUNT.test(name)) return false;
+    if (token !== undefined || type === 'oneof' || COUNT_ARGUMENT_PATTERN.test(name)) return false;
     if (target !== undefined && !includesFeature(target.release, argument)) return false;
     if (parts !== undefined) return parts.every(fits);
     const text = texts[at++];
@@ -87,7 +89,7 @@ function isPlainRequest(
 
 /** Returns the options that may follow these arguments. */
 export function optionsAfter(syntax: readonly Argument[], texts: ArgumentValues): readonly string[] {
-  const matcher = new Matcher([...texts, NO_OPTION], { isOpen: true, target: undefined });
+  const matcher = new SyntaxMatcher([...texts, NO_OPTION], { mayHaveMore: true, target: undefined });
   const repeated = new Set(repeatedTokens(syntax));
   const given = new Set(texts.map((text) => text?.toUpperCase()));
   return matcher
@@ -141,62 +143,66 @@ type Positions = readonly number[];
 
 const NOTHING: ExpectedArgument = { type: 'nothing', name: '' };
 
-class Matcher {
-  readonly #texts: ArgumentValues;
-  readonly #matching: MatchOptions;
-  #furthest: Mismatch = { index: -1, wanted: NOTHING, options: [] };
+class SyntaxMatcher {
+  readonly #argumentValues: ArgumentValues;
+  readonly #settings: MatchOptions;
+  #furthestMismatch: Mismatch = { index: -1, expected: NOTHING, validOptions: [] };
 
   constructor(texts: ArgumentValues, matching: MatchOptions) {
-    this.#texts = texts;
-    this.#matching = matching;
+    this.#argumentValues = texts;
+    this.#settings = matching;
   }
 
   match(syntax: readonly Argument[]): Mismatch | undefined {
-    const { length } = this.#texts;
-    const ends = this.#sequence(syntax, [0]);
+    const { length } = this.#argumentValues;
+    const ends = this.#matchSequence(syntax, [0]);
     if (ends.includes(length)) return undefined;
     for (const end of ends) this.#recordFailure(end, NOTHING);
-    return this.#furthest;
+    return this.#furthestMismatch;
   }
 
   /** Returns the options that the syntax allows at an index, even if a plain value would also match there. */
   optionsAt(syntax: readonly Argument[], index: number): readonly string[] {
-    this.#sequence(syntax, [0]);
-    return this.#furthest.index === index ? [...new Set(this.#furthest.options)] : [];
+    this.#matchSequence(syntax, [0]);
+    return this.#furthestMismatch.index === index ? [...new Set(this.#furthestMismatch.validOptions)] : [];
   }
 
   /** Records a failed match. Only the furthest failure is kept, with all the options that were expected there. */
   #recordFailure(index: number, wanted: ExpectedArgument): Positions {
-    const { index: furthest, wanted: known, options: others } = this.#furthest;
+    const { index: furthest, expected: known, validOptions: others } = this.#furthestMismatch;
     if (index < furthest) return [];
     const isFirst = index > furthest;
     const before = isFirst ? [] : others;
-    const options = wanted.type === 'option' ? [...before, wanted.name] : before;
-    this.#furthest = { index, wanted: isFirst || wanted.type === 'option' ? wanted : known, options };
+    const validOptions = wanted.type === 'option' ? [...before, wanted.name] : before;
+    this.#furthestMismatch = {
+      index,
+      expected: isFirst || wanted.type === 'option' ? wanted : known,
+      validOptions,
+    };
     return [];
   }
 
   /** Matches one argument. Returns the position after it, or no position if it is missing or invalid. */
   #matchOne(at: number, wanted: ExpectedArgument, fits: (text: ByteString) => boolean): Positions {
-    const { length } = this.#texts;
-    if (at >= length) return this.#matching.isOpen ? [length] : this.#recordFailure(length, wanted);
-    const text = this.#texts[at];
+    const { length } = this.#argumentValues;
+    if (at >= length) return this.#settings.mayHaveMore ? [length] : this.#recordFailure(length, wanted);
+    const text = this.#argumentValues[at];
     return text === undefined || fits(text) ? [at + 1] : this.#recordFailure(at, wanted);
   }
 
-  #sequence(parts: readonly Argument[], from: Positions): Positions {
+  #matchSequence(parts: readonly Argument[], from: Positions): Positions {
     let positions = from;
     for (let i = 0; i < parts.length && positions.length > 0; ) {
       const count = countOptionsFrom(parts, i);
       if (count > 1) {
-        positions = this.#options(parts.slice(i, i + count), positions);
+        positions = this.#matchOptions(parts.slice(i, i + count), positions);
         i += count;
       } else {
-        const counted = COUNT.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
+        const counted = COUNT_ARGUMENT_PATTERN.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
         positions =
           counted?.flags?.includes('multiple') === true
-            ? this.#counted(parts[i] as Argument, counted, positions)
-            : this.#argument(parts[i] as Argument, positions);
+            ? this.#matchCounted(parts[i] as Argument, counted, positions)
+            : this.#matchArgument(parts[i] as Argument, positions);
         i += counted === undefined ? 1 : 2;
       }
     }
@@ -204,44 +210,47 @@ class Matcher {
   }
 
   /** Matches any number of these options, in any order. If one of them is required, at least one must match. */
-  #options(parts: readonly Argument[], from: Positions): Positions {
+  #matchOptions(parts: readonly Argument[], from: Positions): Positions {
     const once = (positions: Positions): Positions =>
-      merged(
-        parts.map((part) => this.#argument({ ...part, flags: without(part.flags, 'optional') }, positions)),
+      mergePositions(
+        parts.map((part) =>
+          this.#matchArgument({ ...part, flags: without(part.flags, 'optional') }, positions),
+        ),
       );
-    const found = repeated(once, once(from));
-    return parts.every(isOptional) ? merged([from, found]) : found;
+    const found = matchZeroOrMore(once, once(from));
+    return parts.every(isOptional) ? mergePositions([from, found]) : found;
   }
 
   /** Matches a count, such as `numkeys`, followed by that many arguments. */
-  #counted(number: Argument, counted: Argument, from: Positions): Positions {
+  #matchCounted(number: Argument, counted: Argument, from: Positions): Positions {
     const item = { ...counted, flags: [] };
     const all = from.map((at) => {
-      const start = this.#argument(number, [at]);
+      const start = this.#matchArgument(number, [at]);
       if (start[0] === undefined) return [];
       // Read the count at `start - 1` rather than at `at`, because a keyword such as FIELDS may come before the count.
-      const count = Number(this.#texts[start[0] - 1] ?? Number.NaN);
-      if (!(count >= 1)) return this.#argument(counted, start);
+      const count = Number(this.#argumentValues[start[0] - 1] ?? Number.NaN);
+      if (!(count >= 1)) return this.#matchArgument(counted, start);
       let positions = start;
-      for (let i = 0; i < Math.min(count, this.#texts.length + 1); i++)
-        positions = this.#argument(item, positions);
+      for (let i = 0; i < Math.min(count, this.#argumentValues.length + 1); i++)
+        positions = this.#matchArgument(item, positions);
       return positions;
     });
-    return merged(all);
+    return mergePositions(all);
   }
 
-  #argument(argument: Argument, from: Positions): Positions {
+  #matchArgument(argument: Argument, from: Positions): Positions {
     const { flags = [] } = argument;
-    const { target } = this.#matching;
+    const { target } = this.#settings;
     const isThere = target === undefined || includesFeature(target.release, argument);
     if (!isThere)
       return isOptional(argument) ? from : this.#recordFailures(from, argument.token ?? argument.name);
     const once = (positions: Positions): Positions =>
-      merged(positions.map((at) => this.#value(argument, this.#token(argument, at))));
+      mergePositions(positions.map((at) => this.#matchValue(argument, this.#matchToken(argument, at))));
     let found = once(from);
-    if (flags.includes('multiple_token')) found = repeated(once, found);
-    else if (flags.includes('multiple')) found = repeated((each) => this.#value(argument, each), found);
-    return isOptional(argument) ? merged([from, found]) : found;
+    if (flags.includes('multiple_token')) found = matchZeroOrMore(once, found);
+    else if (flags.includes('multiple'))
+      found = matchZeroOrMore((each) => this.#matchValue(argument, each), found);
+    return isOptional(argument) ? mergePositions([from, found]) : found;
   }
 
   #recordFailures(from: Positions, name: string): Positions {
@@ -249,7 +258,7 @@ class Matcher {
     return [];
   }
 
-  #token({ token }: Argument, at: number): Positions {
+  #matchToken({ token }: Argument, at: number): Positions {
     if (token === undefined) return [at];
     return this.#matchOne(
       at,
@@ -259,19 +268,19 @@ class Matcher {
   }
 
   /** Matches what follows an argument's keyword: nothing, a single value, or nested arguments. */
-  #value(argument: Argument, from: Positions): Positions {
+  #matchValue(argument: Argument, from: Positions): Positions {
     const { type, parts } = argument;
     if (type === 'pure-token') return from;
     if (type === 'oneof' && parts !== undefined)
-      return merged(parts.map((part) => this.#argument(part, from)));
-    if (parts !== undefined) return this.#sequence(parts, from);
+      return mergePositions(parts.map((part) => this.#matchArgument(part, from)));
+    if (parts !== undefined) return this.#matchSequence(parts, from);
     const wanted = expectedArgumentFor(argument);
-    return merged(from.map((at) => this.#matchOne(at, wanted, (text) => isOfType(text, wanted))));
+    return mergePositions(from.map((at) => this.#matchOne(at, wanted, (text) => isOfType(text, wanted))));
   }
 }
 
 function expectedArgumentFor({ name, type, taken }: Argument): ExpectedArgument {
-  return { type: EXPECTED[taken ?? type] ?? 'text', name };
+  return { type: EXPECTED_TYPE_BY_ARGUMENT_TYPE[taken ?? type] ?? 'text', name };
 }
 
 function isOfType(text: ByteString, { type, name }: ExpectedArgument): boolean {
@@ -304,20 +313,23 @@ function beginsWithToken({ token, type, parts }: Argument): boolean {
   return type === 'oneof' ? parts.every(beginsWithToken) : beginsWithToken(parts[0] as Argument);
 }
 
-function merged(all: readonly Positions[]): Positions {
-  return all.reduce((a, b) => (a.length === 0 ? b : b.length === 0 ? a : sorted(new Set(a.concat(b)))), []);
+function mergePositions(all: readonly Positions[]): Positions {
+  return all.reduce(
+    (a, b) => (a.length === 0 ? b : b.length === 0 ? a : sortPositions(new Set(a.concat(b)))),
+    [],
+  );
 }
 
-function sorted(positions: ReadonlySet<number>): Positions {
+function sortPositions(positions: ReadonlySet<number>): Positions {
   return [...positions].sort((a, b) => a - b);
 }
 
 /** Returns all positions that can be reached by repeating a step zero or more times. */
-function repeated(step: (positions: Positions) => Positions, from: Positions): Positions {
+function matchZeroOrMore(step: (positions: Positions) => Positions, from: Positions): Positions {
   const known = new Set(from);
   for (let fresh = from; fresh.length > 0; ) {
     fresh = step(fresh).filter((at) => !known.has(at));
     for (const at of fresh) known.add(at);
   }
-  return sorted(known);
+  return sortPositions(known);
 }

@@ -1,7 +1,7 @@
 /** Formats a value's type in the LuaCATS notation of lua-language-server, such as `string|false` or `string[]`. */
 import { ANY, BOOLEAN, type TableFacts, TYPE, type Value } from './value.ts';
 
-const NAMES: readonly (readonly [bits: number, name: string])[] = [
+const TYPE_NAMES: readonly (readonly [bits: number, name: string])[] = [
   [TYPE.number, 'number'],
   [TYPE.string, 'string'],
   [BOOLEAN, 'boolean'],
@@ -12,18 +12,18 @@ const NAMES: readonly (readonly [bits: number, name: string])[] = [
   [TYPE.nil, 'nil'],
 ];
 
-const ANYTHING = 'any';
+const ANY_TYPE_NAME = 'any';
 
 /** Formats a value's type. An unknown value is `any`. */
-export function typeText(value: Value): string {
+export function formatType(value: Value): string {
   return typeNames(value).join('|');
 }
 
 function typeNames({ types, table }: Value): readonly string[] {
-  if (types === ANY) return [ANYTHING];
-  const names = (types & TYPE.table) === 0 ? [] : [tableText(table)];
+  if (types === ANY) return [ANY_TYPE_NAME];
+  const names = (types & TYPE.table) === 0 ? [] : [formatTableType(table)];
   let rest = types;
-  for (const [bits, name] of NAMES) {
+  for (const [bits, name] of TYPE_NAMES) {
     if ((rest & bits) !== bits) continue;
     rest &= ~bits;
     names.push(name);
@@ -32,17 +32,17 @@ function typeNames({ types, table }: Value): readonly string[] {
 }
 
 /** Formats the union of several values' types. */
-export function typeOfAny(values: readonly Value[]): string {
+export function formatUnionType(values: readonly Value[]): string {
   const names = new Set(values.flatMap((value) => typeNames(value)));
-  return names.has(ANYTHING) ? ANYTHING : [...names].join('|');
+  return names.has(ANY_TYPE_NAME) ? ANY_TYPE_NAME : [...names].join('|');
 }
 
-function tableText(table: TableFacts | undefined): string {
+function formatTableType(table: TableFacts | undefined): string {
   if (table?.kind === 'words') return 'string[]';
   if (table?.kind === 'status') return '{ ok: string }';
   if (table?.kind !== 'list') return 'table';
   const { items, element } = table;
-  if (items !== undefined) return `[${items.map(typeText).join(', ')}]`;
-  const text = typeText(element);
+  if (items !== undefined) return `[${items.map(formatType).join(', ')}]`;
+  const text = formatType(element);
   return text.includes('|') ? `(${text})[]` : `${text}[]`;
 }

@@ -18,13 +18,15 @@ export const FALSY = TYPE.nil | TYPE.false;
 export const BOOLEAN = TYPE.true | TYPE.false;
 
 /** Bit flags for the kind of reply that a returned table becomes. `other` is a RESP3 type, or unknown. */
-export const FORM = { list: 1, status: 2, error: 4, other: 8 } as const;
+export const REPLY_FORM = { list: 1, status: 2, error: 4, other: 8 } as const;
 
 /** The fields that turn a returned table into an error, a status or a RESP3 type. */
 export const REPLY_FIELDS: ReadonlyMap<string, number> = new Map([
-  ['err', FORM.error],
-  ['ok', FORM.status],
-  ...['map', 'set', 'double', 'big_number', 'verbatim_string'].map((name) => [name, FORM.other] as const),
+  ['err', REPLY_FORM.error],
+  ['ok', REPLY_FORM.status],
+  ...['map', 'set', 'double', 'big_number', 'verbatim_string'].map(
+    (name) => [name, REPLY_FORM.other] as const,
+  ),
 ]);
 
 /** Bit flags for where a string comes from. */
@@ -44,7 +46,7 @@ export interface Value {
    * Set if the script built the value or read it from stored data. Such a value is not an element of KEYS, and doesn't
    * contain one.
    */
-  readonly isMade?: true | undefined;
+  readonly isComputed?: true | undefined;
   /** Set if the value is a function parameter, or a member of one. */
   readonly parameter?: Variable | undefined;
   /** The value itself, if it is a constant. */
@@ -52,7 +54,7 @@ export interface Value {
   /** The table's structure, if it is known. */
   readonly table?: TableFacts | undefined;
   /** The kinds of reply that the table can become, as FORM bits. Only used if the `table` field is undefined. */
-  readonly form?: number | undefined;
+  readonly replyForm?: number | undefined;
   /**
    * Set if the value is an element of KEYS or ARGV. Such a value is only nil if the caller doesn't pass that element.
    */
@@ -63,14 +65,14 @@ export interface Value {
    */
   readonly name?: string | undefined;
   /** Set if the value is one of the script's own functions. */
-  readonly definition?: Definition | undefined;
+  readonly definition?: FunctionSummary | undefined;
   /** The command that returned this value. */
   readonly command?: string | undefined;
   /**
    * The source offset of the Redis call that this value came from. It is set if the value is the call's reply, an
    * element of that reply, or the result of `tonumber` on a reply that may be false.
    */
-  readonly repliedAt?: number | undefined;
+  readonly commandOffset?: number | undefined;
   /**
    * Set if the array's length grows with the stored data. The array is then a command's unbounded reply, or was built
    * from one, and this field is that command's name.
@@ -95,7 +97,7 @@ export interface Value {
   /** Marks the result of `unpack` on an array whose length wasn't checked. That call may return no values at all. */
   readonly mayUnpackNothing?: true | undefined;
   /** The further values of an expression with multiple results, or `unknown` if their number isn't known. */
-  readonly rest?: readonly Value[] | 'unknown' | undefined;
+  readonly extraResults?: readonly Value[] | 'unknown' | undefined;
 }
 
 export type TableFacts =
@@ -129,17 +131,17 @@ export interface ArgumentUsage {
   /** The table's name in the script. */
   readonly name: string;
   /** Maps each index of KEYS or ARGV that the script uses to the source offset of its first use. */
-  readonly positions: Map<number, number>;
+  readonly firstUseByIndex: Map<number, number>;
   /** Whether the script also uses the table as a whole, or with a non-constant index. */
-  isOpen: boolean;
+  isUsedDynamically: boolean;
 }
 
 /** The inferred behaviour of one of the script's own functions. */
-export interface Definition {
+export interface FunctionSummary {
   readonly body: FunctionBody;
-  readonly returns: Value;
+  readonly returnValue: Value;
   /** The first write command in the function. */
-  readonly writes: string | undefined;
+  readonly firstWriteCommand: string | undefined;
 }
 
 /**
@@ -151,16 +153,16 @@ export function withFacts(value: Value, facts?: Partial<Value>): Value {
     types: value.types,
     likely: value.likely,
     sources: value.sources,
-    isMade: value.isMade,
+    isComputed: value.isComputed,
     parameter: value.parameter,
     constant: value.constant,
     table: value.table,
-    form: value.form,
+    replyForm: value.replyForm,
     word: value.word,
     name: value.name,
     definition: value.definition,
     command: value.command,
-    repliedAt: value.repliedAt,
+    commandOffset: value.commandOffset,
     growsWith: value.growsWith,
     json: value.json,
     size: value.size,
@@ -168,7 +170,7 @@ export function withFacts(value: Value, facts?: Partial<Value>): Value {
     minLength: value.minLength,
     elements: value.elements,
     mayUnpackNothing: value.mayUnpackNothing,
-    rest: value.rest,
+    extraResults: value.extraResults,
   };
   return Object.assign(copy, facts);
 }
@@ -200,7 +202,7 @@ export function fractionOf(values: readonly Value[]): Value['fraction'] {
 }
 
 /** Whether a value definitely isn't an element of KEYS, and doesn't contain one. */
-export function isMade({ isMade, sources, types, table }: Value): boolean {
+export function isComputed({ isComputed: isMade, sources, types, table }: Value): boolean {
   const isOwnTable = types === TYPE.table && table === undefined;
   return isMade === true || (!isOwnTable && (sources & (SOURCE.unknown | SOURCE.keys)) === 0);
 }
@@ -214,16 +216,16 @@ export function union(a: Value, b: Value): Value {
     types: a.types | b.types,
     likely: a.likely | b.likely,
     sources: a.sources | b.sources,
-    isMade: isMade(a) && isMade(b) ? true : undefined,
+    isComputed: isComputed(a) && isComputed(b) ? true : undefined,
     parameter: same('parameter'),
     constant: same('constant'),
-    table: a.table === undefined || b.table === undefined ? tableOf(a, b) : same('table'),
-    form: formOf(a) | formOf(b),
+    table: a.table === undefined || b.table === undefined ? mergeTableFacts(a, b) : same('table'),
+    replyForm: replyFormOf(a) | replyFormOf(b),
     word: (a.types & TYPE.nil) === 0 ? b.word : (b.types & TYPE.nil) === 0 ? a.word : same('word'),
     name: same('name'),
     definition: same('definition'),
     command: same('command'),
-    repliedAt: a.repliedAt ?? b.repliedAt,
+    commandOffset: a.commandOffset ?? b.commandOffset,
     growsWith: a.growsWith ?? b.growsWith,
     // Keep the `json` marker only if both values have it, or if one of them is nil or false. A script that falls back to
     // a table of its own, as in `stored and cjson.decode(stored) or {}`, probably wrote the stored JSON itself, and
@@ -234,21 +236,21 @@ export function union(a: Value, b: Value): Value {
     minLength: a.minLength && b.minLength && Math.min(a.minLength, b.minLength),
     elements: same('elements'),
     mayUnpackNothing: undefined,
-    rest: a.rest === undefined && b.rest === undefined ? undefined : 'unknown',
+    extraResults: a.extraResults === undefined && b.extraResults === undefined ? undefined : 'unknown',
   };
 }
 
 /** Merges the `table` facts of two values. The facts are kept if only one of the values can be a table. */
-function tableOf(a: Value, b: Value): TableFacts | undefined {
+function mergeTableFacts(a: Value, b: Value): TableFacts | undefined {
   if (a.table !== undefined) return (b.types & TYPE.table) === 0 ? a.table : undefined;
   return (a.types & TYPE.table) === 0 ? b.table : undefined;
 }
 
 /** Returns the kinds of reply that a table becomes, as FORM bits. Returns 0 if the value can't be a table. */
-export function formOf({ types, table, form = FORM.other }: Value): number {
+export function replyFormOf({ types, table, replyForm = REPLY_FORM.other }: Value): number {
   if ((types & TYPE.table) === 0) return 0;
-  if (table === undefined) return form;
-  return table.kind === 'status' ? FORM.status : FORM.list;
+  if (table === undefined) return replyForm;
+  return table.kind === 'status' ? REPLY_FORM.status : REPLY_FORM.list;
 }
 
 /**
@@ -264,13 +266,13 @@ export function rejectedTypes(value: Value, accepted: number, refused = ~accepte
 export function narrow(value: Value, types: number): Value {
   if ((value.types & types) === 0) return UNKNOWN;
   if ((value.types & ~types) === 0) return value;
-  const repliedAt = (types & FALSY) === 0 ? undefined : value.repliedAt;
-  return withFacts(value, { types: value.types & types, likely: value.likely & types, repliedAt });
+  const commandOffset = (types & FALSY) === 0 ? undefined : value.commandOffset;
+  return withFacts(value, { types: value.types & types, likely: value.likely & types, commandOffset });
 }
 
 /** Truncates multiple results to the first value. */
 export function firstValue(value: Value): Value {
-  return value.rest === undefined ? value : withFacts(value, { rest: undefined });
+  return value.extraResults === undefined ? value : withFacts(value, { extraResults: undefined });
 }
 
 const TYPE_NAMES: readonly (readonly [number, string])[] = [

@@ -2,9 +2,9 @@
 import type { Example } from './example.ts';
 
 /** The fields that a visitor types into. */
-export type Source = Pick<Example, 'script' | 'keys' | 'args' | 'data'>;
+export type EditableFields = Pick<Example, 'script' | 'keys' | 'args' | 'data'>;
 
-export function isSameSource(one: Source, other: Source): boolean {
+export function isSameSource(one: EditableFields, other: EditableFields): boolean {
   return (['script', 'keys', 'args', 'data'] as const).every((field) => one[field] === other[field]);
 }
 

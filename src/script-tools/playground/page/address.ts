@@ -19,13 +19,13 @@ export interface LinkState extends Input {
 
 export interface DecodedLink {
   /** Undefined if the link can't be decoded. */
-  readonly saved?: LinkState;
+  readonly state?: LinkState;
   /** A message for the visitor, if the link is broken or only partly understood. */
   readonly problem?: string;
 }
 
 const VERSION = 1;
-const LINK = /^#(\d{1,9})\.([\w-]+)$/;
+const LINK_PATTERN = /^#(\d{1,9})\.([\w-]+)$/;
 /** The limit for a decompressed link, which guards against decompression bombs. */
 const MAX_CHARACTERS = 20_000_000;
 
@@ -34,7 +34,7 @@ const NEWER_VERSION_MESSAGE =
   'This link is from a newer version of the playground, so some of its settings were ignored.';
 
 export function isLink(text: string): boolean {
-  return LINK.test(text);
+  return LINK_PATTERN.test(text);
 }
 
 export async function encodeLink(saved: LinkState): Promise<string> {
@@ -50,25 +50,25 @@ export async function encodeLink(saved: LinkState): Promise<string> {
  *
  * @param servers the server versions that this page offers
  */
-export async function openLink(link: string, servers: readonly string[]): Promise<DecodedLink> {
-  const { 1: version, 2: text = '' } = LINK.exec(link) ?? [];
+export async function decodeLink(link: string, servers: readonly string[]): Promise<DecodedLink> {
+  const { 1: version, 2: text = '' } = LINK_PATTERN.exec(link) ?? [];
   if (version === undefined) return { problem: BROKEN_LINK_MESSAGE };
   const isNewer = Number(version) > VERSION;
-  const found = await unpack(text).catch(() => undefined);
-  const saved = stateFromFields(found, servers);
-  if (saved === undefined)
+  const found = await decompressFields(text).catch(() => undefined);
+  const state = stateFromFields(found, servers);
+  if (state === undefined)
     return {
       problem: isNewer
         ? 'This link is from a newer version of the playground. Update tidelock to open it.'
         : BROKEN_LINK_MESSAGE,
     };
-  const isLess = found?.server !== undefined && found.server !== saved.server;
-  return { saved, ...((isNewer || isLess) && { problem: NEWER_VERSION_MESSAGE }) };
+  const isLess = found?.server !== undefined && found.server !== state.server;
+  return { state, ...((isNewer || isLess) && { problem: NEWER_VERSION_MESSAGE }) };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-async function unpack(text: string): Promise<Fields | undefined> {
+async function decompressFields(text: string): Promise<Fields | undefined> {
   const bytes = await throughStream(fromBase64(text), new DecompressionStream('deflate-raw'));
   const found: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   return typeof found === 'object' && found !== null ? (found as Fields) : undefined;

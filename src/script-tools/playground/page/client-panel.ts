@@ -13,20 +13,20 @@ const RESET_NOTE =
 
 interface Client {
   readonly lines: HTMLElement;
-  readonly state: HTMLElement;
+  readonly statusElement: HTMLElement;
 }
 
 export class ClientPanel {
   readonly #engine: EngineClient;
-  readonly #input: () => Input;
+  readonly #getInput: () => Input;
   readonly #container = elementById('clients', HTMLElement);
   readonly #clients: Client[] = [];
 
   /** @param input returns the current script and its arguments, for the "Send script" button */
   constructor(engine: EngineClient, input: () => Input) {
     this.#engine = engine;
-    this.#input = input;
-    elementById('another', HTMLButtonElement).addEventListener('click', () => this.#add().focus());
+    this.#getInput = input;
+    elementById('another', HTMLButtonElement).addEventListener('click', () => this.#addClient().focus());
     this.clear();
   }
 
@@ -34,13 +34,13 @@ export class ClientPanel {
   clear(): void {
     this.#clients.length = 0;
     this.#container.replaceChildren();
-    this.#add();
+    this.#addClient();
   }
 
   /** Tells the visitor that the console was reset, so the effects of their earlier commands are gone. */
-  disconnected(): void {
-    for (const { lines, state } of this.#clients) {
-      state.textContent = '';
+  showResetNotice(): void {
+    for (const { lines, statusElement } of this.#clients) {
+      statusElement.textContent = '';
       if (lines.lastElementChild?.matches(':not(em)')) print(lines, 'em', RESET_NOTE);
     }
   }
@@ -59,11 +59,11 @@ export class ClientPanel {
   heard(client: number, text: string, isWaiting: boolean): void {
     const there = this.#clients[client - 1];
     if (there === undefined) return;
-    there.state.textContent = isWaiting ? 'blocked…' : '';
+    there.statusElement.textContent = isWaiting ? 'blocked…' : '';
     if (text !== '') print(there.lines, 'pre', text.slice(0, MAX_CHARACTERS));
   }
 
-  #add(): HTMLInputElement {
+  #addClient(): HTMLInputElement {
     const number = this.#clients.length + 1;
     const lines = element('div', {
       class: 'lines',
@@ -71,7 +71,7 @@ export class ClientPanel {
       'aria-label': `Output of client ${number}`,
       tabindex: 0,
     });
-    const state = element('span', { class: 'quiet' });
+    const statusElement = element('span', { class: 'quiet' });
     const hint = element('p', { class: 'hint' });
     const prompt = element('input', {
       'aria-label': `Command for client ${number}`,
@@ -87,20 +87,25 @@ export class ClientPanel {
     );
     script.addEventListener('click', () => {
       print(lines, 'p', '> (the script in the editor)');
-      this.#engine.send({ kind: 'eval', client: number, input: this.#input() });
+      this.#engine.send({ kind: 'eval', client: number, input: this.#getInput() });
     });
-    this.#listen(prompt, hint, (line) => this.#sendLine(number, line));
-    const head = element('div', { class: 'client-name' }, element('h3', {}, `Client ${number} `), state);
+    this.#handlePromptInput(prompt, hint, (line) => this.#sendLine(number, line));
+    const head = element(
+      'div',
+      { class: 'client-name' },
+      element('h3', {}, `Client ${number} `),
+      statusElement,
+    );
     const row = element('div', { class: 'prompt' }, prompt, script);
     this.#container.append(element('section', {}, head, lines, row, hint));
-    this.#clients.push({ lines, state });
+    this.#clients.push({ lines, statusElement });
     // Adding a client makes the other panes narrower, so their text wraps. Scroll them back to their last line.
     for (const client of this.#clients) client.lines.scrollTop = client.lines.scrollHeight;
     return prompt;
   }
 
   /** Handles typing in a prompt. Enter sends the line, ↑ and ↓ browse the history, and → completes a command's name. */
-  #listen(prompt: HTMLInputElement, hint: HTMLElement, send: (line: string) => void): void {
+  #handlePromptInput(prompt: HTMLInputElement, hint: HTMLElement, send: (line: string) => void): void {
     const earlier: string[] = [];
     let at = 0;
     let proposals: Completions | undefined;

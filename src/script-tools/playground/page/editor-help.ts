@@ -11,12 +11,12 @@ import { element } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
 
 /** Asks the worker about a position in the script. */
-export type Ask = EngineClient['ask'];
+export type QueryWorker = EngineClient['ask'];
 
-export function editorHelp(ask: Ask): Extension {
+export function editorHelp(ask: QueryWorker): Extension {
   return [
     autocompletion({ override: [(context) => complete(context, ask)], icons: false }),
-    hoverTooltip((view, at) => explain(view, at, ask)),
+    hoverTooltip((view, at) => createHoverTooltip(view, at, ask)),
   ];
 }
 
@@ -47,7 +47,7 @@ export function applyEdits(view: EditorView, edits: Edits): void {
   view.dispatch({ changes: edits.map(({ start, end, text }) => ({ from: start, to: end, insert: text })) });
 }
 
-async function complete(context: CompletionContext, ask: Ask): Promise<CompletionResult | null> {
+async function complete(context: CompletionContext, ask: QueryWorker): Promise<CompletionResult | null> {
   const { pos, state, explicit } = context;
   const written = context.matchBefore(/['".:]\w*|\w+/);
   if (written === null && !explicit) return null;
@@ -61,18 +61,18 @@ async function complete(context: CompletionContext, ask: Ask): Promise<Completio
     .filter(({ name }) => name.toLowerCase().startsWith(typed) && name.toLowerCase() !== typed)
     .map(({ name, code = '', text = '' }) => ({
       label: name,
-      ...(text !== '' && { info: () => description(code, text) }),
+      ...(text !== '' && { info: () => renderDescription(code, text) }),
     }));
   return { from: found.from, options, filter: false };
 }
 
-async function explain({ state }: EditorView, at: number, ask: Ask) {
+async function createHoverTooltip({ state }: EditorView, at: number, ask: QueryWorker) {
   const found = await ask({ about: 'explanation', script: state.doc.toString(), at });
   if (found === undefined || !('code' in found)) return null;
   const { start, end, code, text } = found;
-  return { pos: start, end, above: true, create: () => ({ dom: description(code, text) }) };
+  return { pos: start, end, above: true, create: () => ({ dom: renderDescription(code, text) }) };
 }
 
-function description(code: string, text: string): HTMLElement {
+function renderDescription(code: string, text: string): HTMLElement {
   return element('div', { class: 'entry' }, element('code', {}, code), text);
 }

@@ -7,28 +7,35 @@ import { setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import type { PageDiagnostic, Timing } from '../protocol.ts';
-import { type Ask, applyEdits, diagnosticOf, type Edits, editorHelp, offsetOf } from './editor-help.ts';
+import {
+  applyEdits,
+  diagnosticOf,
+  type Edits,
+  editorHelp,
+  offsetOf,
+  type QueryWorker,
+} from './editor-help.ts';
 import { EDITOR_THEME } from './editor-theme.ts';
-import { LINE_MARKS, setNext, setTimes } from './line-mark.ts';
+import { LINE_MARKS, setLineTimes, setNextLine } from './line-mark.ts';
 
 export interface Editor {
   readonly text: string;
   /** Opens another script. This also clears the undo history. */
   open(text: string): void;
-  show(findings: readonly PageDiagnostic[]): void;
+  showDiagnostics(findings: readonly PageDiagnostic[]): void;
   /** Highlights the line that will run next. */
-  mark(line: number | undefined): void;
+  highlightLine(line: number | undefined): void;
   /** Shows each line's share of the run time, until the script is edited. */
   time(lines: Timing['lines']): void;
   change(edits: Edits): void;
   /** Moves the cursor to a position, and focuses the editor. */
-  select(line: number, column: number): void;
+  moveCursor(line: number, column: number): void;
 }
 
 export interface EditorCallbacks {
   /** Called after each edit. */
   readonly changed: () => void;
-  readonly ask: Ask;
+  readonly ask: QueryWorker;
   /** Called when the user clicks a line number or presses F8. */
   readonly seek: (line: number) => void;
 }
@@ -74,7 +81,7 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
   let opened = 0;
   // Discard the worker's answer if another script has been opened since the question was asked. Otherwise CodeMirror
   // would show it in the new script.
-  const ask: Ask = async (question) => {
+  const ask: QueryWorker = async (question) => {
     const askedIn = opened;
     const answer = await callbacks.ask(question);
     return askedIn === opened ? answer : undefined;
@@ -89,25 +96,25 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
       opened++;
       view.setState(EditorState.create({ doc: text, extensions }));
     },
-    show: (findings) =>
+    showDiagnostics: (findings) =>
       view.dispatch(
         setDiagnostics(
           view.state,
           findings.map((each) => diagnosticOf(view.state, each)),
         ),
       ),
-    mark: (line) =>
+    highlightLine: (line) =>
       view.dispatch({
         effects: [
-          setNext.of(line),
+          setNextLine.of(line),
           ...(line === undefined || line > view.state.doc.lines
             ? []
             : [EditorView.scrollIntoView(view.state.doc.line(line).from, { y: 'nearest', yMargin: 40 })]),
         ],
       }),
-    time: (lines) => view.dispatch({ effects: setTimes.of(lines) }),
+    time: (lines) => view.dispatch({ effects: setLineTimes.of(lines) }),
     change: (edits) => applyEdits(view, edits),
-    select(line, column) {
+    moveCursor(line, column) {
       view.dispatch({ selection: { anchor: offsetOf(view.state, line, column) }, scrollIntoView: true });
       view.focus();
     },

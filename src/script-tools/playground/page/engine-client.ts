@@ -5,10 +5,10 @@
 import type {
   Completions,
   Dataset,
-  Explanation,
   FromWorker,
+  HelpRequest,
+  HoverInfo,
   Input,
-  Question,
   ToWorker,
 } from '../protocol.ts';
 import { startWorker } from './worker-start.ts';
@@ -21,15 +21,15 @@ const STOP_TIMEOUT_MS = 1500;
 const START_TIMEOUT_MS = 5000;
 
 export interface EngineListener {
-  told(message: FromWorker): void;
+  onMessage(message: FromWorker): void;
   /** Called after an unresponsive worker has been replaced. The last run is lost. */
-  replaced(): void;
+  onWorkerReplaced(): void;
 }
 
 export class EngineClient {
   readonly #listener: EngineListener;
   #worker: Worker;
-  #id = 0;
+  #runId = 0;
   /**
    * The latest request to run a script, kept until the worker acknowledges it. If the worker is replaced before then,
    * the request is sent to the new worker.
@@ -42,7 +42,7 @@ export class EngineClient {
   #isStopping = false;
   #dataset: Dataset | undefined;
   #questionCount = 0;
-  readonly #pendingQuestions = new Map<number, (answer: Completions | Explanation | undefined) => void>();
+  readonly #pendingQuestions = new Map<number, (answer: Completions | HoverInfo | undefined) => void>();
 
   constructor(listener: EngineListener) {
     this.#listener = listener;
@@ -56,7 +56,7 @@ export class EngineClient {
   }
 
   run(input: Input): void {
-    const id = ++this.#id;
+    const id = ++this.#runId;
     this.#isStopping = false;
     this.#isMoving = false;
     this.#pendingStep = undefined;
@@ -72,12 +72,12 @@ export class EngineClient {
     if (this.#isMoving) return;
     this.#isMoving = true;
     this.#pendingStep = undefined;
-    this.send({ kind: 'go', id: this.#id, step });
+    this.send({ kind: 'go', id: this.#runId, step });
   }
 
   /** Goes to the next execution of a line. */
   seek(line: number): void {
-    this.send({ kind: 'seek', id: this.#id, line });
+    this.send({ kind: 'seek', id: this.#runId, line });
   }
 
   /** Pauses the script at its current line. */
@@ -89,7 +89,7 @@ export class EngineClient {
 
   /** Profiles the script of the last run. */
   time(input: Input): void {
-    this.send({ kind: 'time', id: this.#id, input });
+    this.send({ kind: 'time', id: this.#runId, input });
   }
 
   send(message: ToWorker): void {
@@ -99,7 +99,7 @@ export class EngineClient {
   /**
    * Asks for a completion or explanation. Resolves to undefined if there is none, or if the worker is replaced first.
    */
-  ask(question: Question): Promise<Completions | Explanation | undefined> {
+  ask(question: HelpRequest): Promise<Completions | HoverInfo | undefined> {
     const number = ++this.#questionCount;
     return new Promise((resolve) => {
       this.#pendingQuestions.set(number, resolve);
@@ -107,7 +107,7 @@ export class EngineClient {
     });
   }
 
-  #answer(number: number, answer: Completions | Explanation | undefined): void {
+  #resolveQuestion(number: number, answer: Completions | HoverInfo | undefined): void {
     this.#pendingQuestions.get(number)?.(answer);
     this.#pendingQuestions.delete(number);
   }
@@ -122,10 +122,10 @@ export class EngineClient {
     if (message.kind === 'ran') this.#isStopping = false;
     if (!this.#isStopping) clearTimeout(this.#watchdog);
     this.#isReady = true;
-    if (message.kind === 'answer') this.#answer(message.number, message.answer);
-    else if ('id' in message && message.id !== this.#id) return;
+    if (message.kind === 'answer') this.#resolveQuestion(message.number, message.answer);
+    else if ('id' in message && message.id !== this.#runId) return;
     if (message.kind === 'begun') this.#unacknowledgedRun = undefined;
-    this.#listener.told(message);
+    this.#listener.onMessage(message);
     if (message.kind !== 'moment') return;
     this.#isMoving = false;
     if (this.#pendingStep !== undefined) this.go(this.#pendingStep);
@@ -138,13 +138,13 @@ export class EngineClient {
 
   #replaceWorker(): void {
     this.#worker.terminate();
-    for (const number of this.#pendingQuestions.keys()) this.#answer(number, undefined);
+    for (const number of this.#pendingQuestions.keys()) this.#resolveQuestion(number, undefined);
     this.#isReady = false;
     this.#isStopping = false;
     this.#isMoving = false;
     this.#worker = this.#listenTo(startWorker());
     if (this.#dataset !== undefined) this.load(this.#dataset);
-    this.#listener.replaced();
+    this.#listener.onWorkerReplaced();
     if (this.#unacknowledgedRun?.kind === 'run') this.run(this.#unacknowledgedRun.input);
   }
 }

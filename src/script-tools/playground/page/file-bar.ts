@@ -13,29 +13,29 @@ export interface FileBarCallbacks {
   /** Returns the script in the editor, with its keys and arguments. */
   input(): Input;
   /** Called when a file is opened, or has changed on disk. */
-  opened(input: Partial<Input>): void;
+  onOpened(input: Partial<Input>): void;
   notice(text: string): void;
 }
 
 export class FileBar {
   readonly #callbacks: FileBarCallbacks;
-  readonly #files = elementById('file', HTMLSelectElement);
-  readonly #save = elementById('save', HTMLButtonElement);
+  readonly #fileSelect = elementById('file', HTMLSelectElement);
+  readonly #saveButton = elementById('save', HTMLButtonElement);
   /** The keys, arguments and unsaved edits of files that the user has switched away from, by path. */
   readonly #unsavedInputs = new Map<string, Partial<Input>>();
   #path = '';
   /** The file's content on disk, with line endings normalized to LF. */
-  #text = '';
+  #savedText = '';
   #lineBreak = '\n';
   #version = '';
   #isReadOnly = false;
 
   constructor(user: FileBarCallbacks, paths: readonly string[]) {
     this.#callbacks = user;
-    this.#files.append(...paths.map((path) => element('option', { value: path }, path)));
-    this.#files.addEventListener('change', () => void this.#switchFile(this.#files.value));
-    this.#save.addEventListener('click', () => void this.#write());
-    listenToKeys({ 'Control+s': () => void this.#write(), 'Meta+s': () => void this.#write() });
+    this.#fileSelect.append(...paths.map((path) => element('option', { value: path }, path)));
+    this.#fileSelect.addEventListener('change', () => void this.#switchFile(this.#fileSelect.value));
+    this.#saveButton.addEventListener('click', () => void this.#saveFile());
+    listenToKeys({ 'Control+s': () => void this.#saveFile(), 'Meta+s': () => void this.#saveFile() });
     elementById('files', HTMLElement).hidden = false;
     elementById('examples', HTMLElement).hidden = true;
     setInterval(() => void this.#pollFile(), POLL_INTERVAL_MS);
@@ -52,28 +52,28 @@ export class FileBar {
    * @param left the keys, arguments and unsaved edits to restore; without them, the server makes up a call
    */
   async open(path: string, left?: Partial<Input>): Promise<void> {
-    this.#files.value = path;
+    this.#fileSelect.value = path;
     this.#path = path;
     this.#version = '';
     const answer = await this.#fetchFile({}, left?.keys === undefined ? '&sample' : '');
     this.#callbacks.notice(answer.ok ? '' : await answer.text());
     if (!answer.ok) return;
-    await this.#read(answer);
+    await this.#readResponse(answer);
     const sample = JSON.parse(decodeURIComponent(answer.headers.get('x-sample') ?? '{}')) as Partial<Input>;
-    this.#callbacks.opened({ script: this.#text, ...sample, ...left });
-    this.edited();
+    this.#callbacks.onOpened({ script: this.#savedText, ...sample, ...left });
+    this.updateSaveButton();
   }
 
   /** Updates the Save button after the editor's content may have changed. */
-  edited(): void {
-    this.#save.disabled = this.#isReadOnly || !this.#isEdited;
-    this.#save.title = this.#isReadOnly
+  updateSaveButton(): void {
+    this.#saveButton.disabled = this.#isReadOnly || !this.#isEdited;
+    this.#saveButton.title = this.#isReadOnly
       ? "This script can't be saved: it includes other files, has mixed line endings or isn't plain UTF-8"
       : 'Ctrl+S';
   }
 
   get #isEdited(): boolean {
-    return this.#callbacks.input().script !== this.#text;
+    return this.#callbacks.input().script !== this.#savedText;
   }
 
   async #switchFile(path: string): Promise<void> {
@@ -86,26 +86,26 @@ export class FileBar {
     return fetch(`file?path=${encodeURIComponent(this.#path)}${query}`, options);
   }
 
-  async #read(answer: Response): Promise<void> {
+  async #readResponse(answer: Response): Promise<void> {
     const text = await answer.text();
     this.#version = answer.headers.get('etag') ?? '';
     this.#lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
-    this.#text = text.replace(/\r\n?/g, '\n');
+    this.#savedText = text.replace(/\r\n?/g, '\n');
     // The editor would normalize mixed line endings, so such a file is read-only.
-    const isWritable = this.#text.replaceAll('\n', this.#lineBreak) === text;
+    const isWritable = this.#savedText.replaceAll('\n', this.#lineBreak) === text;
     this.#isReadOnly = !isWritable || answer.headers.has('x-read-only');
   }
 
-  async #write(): Promise<void> {
-    if (this.#save.disabled) return;
+  async #saveFile(): Promise<void> {
+    if (this.#saveButton.disabled) return;
     const { script } = this.#callbacks.input();
     const body = script.replaceAll('\n', this.#lineBreak);
     const answer = await this.#fetchFile({ method: 'PUT', body, headers: { 'if-match': this.#version } });
     this.#callbacks.notice(answer.ok ? '' : await answer.text());
     if (!answer.ok) return;
     this.#version = answer.headers.get('etag') ?? '';
-    this.#text = script;
-    this.edited();
+    this.#savedText = script;
+    this.updateSaveButton();
   }
 
   /** Checks whether the open file has changed on disk, and reloads it unless there are unsaved edits. */
@@ -116,10 +116,10 @@ export class FileBar {
     // While the request was in flight, the user may have opened another file or saved this one.
     if (answer?.status !== 200 || this.#path !== path || this.#version !== version) return;
     const wasEdited = this.#isEdited;
-    await this.#read(answer);
+    await this.#readResponse(answer);
     if (wasEdited)
       this.#callbacks.notice(`${path} has changed on disk. Saving will overwrite those changes.`);
-    else this.#callbacks.opened({ ...this.#callbacks.input(), script: this.#text });
-    this.edited();
+    else this.#callbacks.onOpened({ ...this.#callbacks.input(), script: this.#savedText });
+    this.updateSaveButton();
   }
 }

@@ -48,13 +48,13 @@ export class InputForm {
   }
 
   /** Shows the field for the function's name, which is needed only if the script is a function library. */
-  askForFunction(isLibrary: boolean): void {
+  showFunctionField(isLibrary: boolean): void {
     elementById('function-field', HTMLElement).hidden = !isLibrary;
   }
 
   /** Highlights the line that will run next. */
-  mark(line: number | undefined): void {
-    this.#editor.mark(line);
+  highlightLine(line: number | undefined): void {
+    this.#editor.highlightLine(line);
   }
 
   /** Shows each line's share of the run time. */
@@ -62,8 +62,8 @@ export class InputForm {
     this.#editor.time(lines);
   }
 
-  show(findings: readonly PageDiagnostic[]): void {
-    this.#editor.show(findings);
+  showDiagnostics(findings: readonly PageDiagnostic[]): void {
+    this.#editor.showDiagnostics(findings);
     elementById('findings', HTMLElement).replaceChildren(
       ...withoutDuplicates(findings).map(({ line, column, severity, message, cure: fix }) => {
         const button = element(
@@ -72,13 +72,13 @@ export class InputForm {
           element('b', {}, `Line ${line}:`),
           ` ${message}`,
         );
-        button.addEventListener('click', () => this.#editor.select(line, column));
-        return element('li', { class: severity }, button, fix && this.#fixButton(fix));
+        button.addEventListener('click', () => this.#editor.moveCursor(line, column));
+        return element('li', { class: severity }, button, fix && this.#renderFixButton(fix));
       }),
     );
   }
 
-  #fixButton(fix: NonNullable<PageDiagnostic['cure']>): Node {
+  #renderFixButton(fix: NonNullable<PageDiagnostic['cure']>): Node {
     const button = element('button', { type: 'button', class: 'cure' }, fix.title);
     button.addEventListener('click', () => this.#editor.change(fix.edits));
     return button;

@@ -6,12 +6,12 @@ import { Decoration, type DecorationSet, EditorView } from '@codemirror/view';
 import type { Timing } from '../protocol.ts';
 
 /** Shows each line's share of the run time as a bar behind the line. */
-export const setTimes = StateEffect.define<Timing['lines']>();
-const times = StateField.define<DecorationSet>({
+export const setLineTimes = StateEffect.define<Timing['lines']>();
+const lineTimesField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(marks, { effects, docChanged, state }) {
     for (const effect of effects) {
-      if (!effect.is(setTimes)) continue;
+      if (!effect.is(setLineTimes)) continue;
       const shown = effect.value.filter(({ line, share }) => share >= MIN_SHARE && line <= state.doc.lines);
       return Decoration.set(
         shown.map(({ line, share }) => {
@@ -31,12 +31,12 @@ const times = StateField.define<DecorationSet>({
 const MIN_SHARE = 0.01;
 
 /** Highlights the line that will run next. */
-export const setNext = StateEffect.define<number | undefined>();
-const next = StateField.define<DecorationSet>({
+export const setNextLine = StateEffect.define<number | undefined>();
+const nextLineField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(marks, { effects, docChanged, state }) {
     for (const effect of effects) {
-      if (!effect.is(setNext)) continue;
+      if (!effect.is(setNextLine)) continue;
       const { value } = effect;
       if (value === undefined || value > state.doc.lines) return Decoration.none;
       return Decoration.set(Decoration.line({ class: 'cm-next' }).range(state.doc.line(value).from));
@@ -46,4 +46,4 @@ const next = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-export const LINE_MARKS = [times, next];
+export const LINE_MARKS = [lineTimesField, nextLineField];

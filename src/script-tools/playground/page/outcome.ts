@@ -8,9 +8,9 @@ const MAX_PREVIEW_LENGTH = 200;
 const HIGHLIGHT_MS = 800;
 
 /** Renders the reply if the script has finished, or else the variables at the current line. */
-export function currentStepView(run: Run, moment: StepState): readonly Node[] {
-  if (moment.line !== undefined) return [...stoppedView(run, moment), variablesView(moment)];
-  return [replyView(run)];
+export function renderCurrentStep(run: Run, moment: StepState): readonly Node[] {
+  if (moment.line !== undefined) return [...renderStopped(run, moment), renderVariables(moment)];
+  return [renderReply(run)];
 }
 
 /** On a narrow screen the reply is below the editor, so the bottom bar repeats the start of it. */
@@ -28,12 +28,12 @@ export function revealReply(): void {
   section.animate({ backgroundColor: ['var(--soft)', 'transparent'] }, HIGHLIGHT_MS);
 }
 
-function stoppedView({ stopped, steps }: Run, { step }: StepState): readonly Node[] {
-  if (stopped === undefined || step !== steps) return [];
-  return [element('p', { class: 'notice' }, stopped)];
+function renderStopped({ stopMessage, stepCount }: Run, { step }: StepState): readonly Node[] {
+  if (stopMessage === undefined || step !== stepCount) return [];
+  return [element('p', { class: 'notice' }, stopMessage)];
 }
 
-function variablesView({ variables }: StepState): Node {
+function renderVariables({ variables }: StepState): Node {
   if (variables.length === 0) return element('p', { class: 'quiet' }, 'No variables yet.');
   return element(
     'dl',
@@ -42,7 +42,7 @@ function variablesView({ variables }: StepState): Node {
   );
 }
 
-function replyView({ reply = '', isError }: Run): Node {
+function renderReply({ reply = '', isError }: Run): Node {
   const shown = element(
     'pre',
     { class: isError ? 'reply error' : 'reply' },
@@ -60,10 +60,10 @@ function replyView({ reply = '', isError }: Run): Node {
  *
  * @param go called with a command's step when it is clicked
  */
-export function commandsView(run: Run, moment: StepState, go: (step: number) => void): readonly Node[] {
+export function renderCommands(run: Run, moment: StepState, go: (step: number) => void): readonly Node[] {
   if (run.commandCount === 0)
     return [element('p', { class: 'quiet' }, "The script didn't call any Redis commands.")];
-  const items = run.commands.map((command, index) => commandView(command, index < moment.commandCount, go));
+  const items = run.commands.map((command, index) => renderCommand(command, index < moment.commandCount, go));
   const hidden = run.commandCount - run.commands.length;
   return [
     element('ol', { class: 'commands' }, ...items),
@@ -71,7 +71,7 @@ export function commandsView(run: Run, moment: StepState, go: (step: number) => 
   ];
 }
 
-function commandView(command: Command, isDone: boolean, go: (step: number) => void): Node {
+function renderCommand(command: Command, isDone: boolean, go: (step: number) => void): Node {
   const { line, words, reply, isWrite, effect, step } = command;
   const button = element(
     'button',
@@ -89,32 +89,32 @@ function commandView(command: Command, isDone: boolean, go: (step: number) => vo
   return element('li', { class: isDone ? '' : 'later' }, button);
 }
 
-const SIGNS = { new: '+', gone: '−', changed: '~' } as const;
+const CHANGE_SIGNS = { new: '+', gone: '−', changed: '~' } as const;
 const CHANGE_LABELS = { new: 'new', gone: 'deleted', changed: 'changed' } as const;
 
-export function dataView({ keys, hiddenKeys }: KeyList): readonly Node[] {
+export function renderData({ keys, hiddenKeyCount }: KeyList): readonly Node[] {
   if (keys.length === 0) return [element('p', { class: 'quiet' }, 'The database is empty.')];
   return [
-    element('ul', { class: 'keys' }, ...keys.map(keyView)),
-    ...(hiddenKeys > 0
-      ? [element('p', { class: 'quiet' }, `and ${hiddenKeys.toLocaleString('en')} more keys`)]
+    element('ul', { class: 'keys' }, ...keys.map(renderKey)),
+    ...(hiddenKeyCount > 0
+      ? [element('p', { class: 'quiet' }, `and ${hiddenKeyCount.toLocaleString('en')} more keys`)]
       : []),
   ];
 }
 
-function keyView({ name, type, size, ttlMs, change, parts, hiddenParts }: Key): Node {
+function renderKey({ name, type, size, ttlMs, change, rows, hiddenRowCount }: Key): Node {
   const facts = [
-    ...(type === 'string' ? [] : [sizeText(type, size)]),
-    ...(ttlMs === undefined ? [] : [`expires in ${durationText(ttlMs)}`]),
+    ...(type === 'string' ? [] : [formatTypeAndSize(type, size)]),
+    ...(ttlMs === undefined ? [] : [`expires in ${formatDuration(ttlMs)}`]),
     ...(change === undefined ? [] : [CHANGE_LABELS[change]]),
   ];
   return element(
     'li',
     { class: change },
     element('h3', {}, name, element('small', {}, facts.join(' · '))),
-    element('ul', {}, ...parts.map((part) => partView(part, change))),
-    hiddenParts > 0
-      ? element('p', { class: 'quiet' }, `and ${hiddenParts.toLocaleString('en')} more`)
+    element('ul', {}, ...rows.map((part) => renderValueRow(part, change))),
+    hiddenRowCount > 0
+      ? element('p', { class: 'quiet' }, `and ${hiddenRowCount.toLocaleString('en')} more`)
       : undefined,
   );
 }
@@ -128,7 +128,7 @@ const ITEM_NAMES: Readonly<Record<string, readonly [one: string, many: string]>>
 };
 
 /** Formats a key's type and size, such as `hash, 2 fields`. */
-function sizeText(type: string, size: number): string {
+function formatTypeAndSize(type: string, size: number): string {
   const name = ITEM_NAMES[type]?.[size === 1 ? 0 : 1];
   return name === undefined ? type : `${type}, ${size.toLocaleString('en')} ${name}`;
 }
@@ -136,8 +136,8 @@ function sizeText(type: string, size: number): string {
 /**
  * Renders one field, member or element. It gets a +, − or ~ sign only if the key as a whole is neither new nor deleted.
  */
-function partView({ name, text, before, change }: ValueRow, ofKey: Key['change']): Node {
-  const sign = change === undefined || ofKey !== 'changed' ? '' : SIGNS[change];
+function renderValueRow({ name, text, before, change }: ValueRow, ofKey: Key['change']): Node {
+  const sign = change === undefined || ofKey !== 'changed' ? '' : CHANGE_SIGNS[change];
   return element(
     'li',
     { class: change },
@@ -158,7 +158,7 @@ const UNITS = [
 ] as const;
 
 /** Formats a duration in the largest unit that gives a whole number, such as `90 s` or `2 h`. */
-function durationText(ms: number): string {
+function formatDuration(ms: number): string {
   const [size, unit] = UNITS.find(([each]) => ms >= each && ms % each === 0) ?? [1, 'ms'];
   return `${(ms / size).toLocaleString('en')} ${unit}`;
 }

@@ -5,13 +5,13 @@
 
 import { EXAMPLES } from '../example/all.ts';
 import type { FromWorker, Input, KeyList, Project, Run, StepState, Timing } from '../protocol.ts';
-import { encodeLink, openLink } from './address.ts';
+import { decodeLink, encodeLink } from './address.ts';
 import { ClientPanel } from './client-panel.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
 import { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
-import { commandsView, currentStepView, dataView, revealReply, showPreview } from './outcome.ts';
+import { renderCommands, renderCurrentStep, renderData, revealReply, showPreview } from './outcome.ts';
 import { buildOfflinePage } from './saved-page.ts';
 import { ScriptMenu } from './script-menu.ts';
 import { Timeline } from './timeline.ts';
@@ -24,39 +24,39 @@ const MAX_LINK_LENGTH = 500_000;
 export class Playground {
   readonly #form = new InputForm({
     changed: () => this.#runSoon(),
-    ask: (question) => this.#client.ask(question),
-    seek: (line) => this.#client.seek(line),
+    ask: (question) => this.#engineClient.ask(question),
+    seek: (line) => this.#engineClient.seek(line),
   });
   readonly #timeline = new Timeline({
     run: () => this.run(),
-    stop: () => this.#client.stop(),
-    go: (step) => this.#client.go(step),
+    stop: () => this.#engineClient.stop(),
+    go: (step) => this.#engineClient.go(step),
   });
-  readonly #client = new EngineClient({
-    told: (message) => this.#onMessage(message),
-    replaced: () => this.#showTerminated(),
+  readonly #engineClient = new EngineClient({
+    onMessage: (message) => this.#onMessage(message),
+    onWorkerReplaced: () => this.#showTerminated(),
   });
-  readonly #clients = new ClientPanel(this.#client, () => this.#form.input);
+  readonly #clientPanel = new ClientPanel(this.#engineClient, () => this.#form.input);
   readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
   #debounceTimer: number | undefined;
-  #run: Run | undefined;
+  #lastRun: Run | undefined;
   /** The step number that a shared link specifies. The page shows that step once the script has run. */
   #linkedStep: number | undefined;
   /** The console commands that a shared link contains. The page sends them once the script has run. */
   #linkedCommands: string | undefined;
   #shownStep: number | undefined;
-  #links = 0;
+  #linkRequestCount = 0;
   #isNoticeTransient = false;
-  #files: FileBar | undefined;
+  #fileBar: FileBar | undefined;
 
   async start(): Promise<void> {
     // Use `newURL`: the event is asynchronous, and by the time it fires the page may have overwritten `location` with
     // its own link.
-    window.addEventListener('hashchange', ({ newURL }) => void this.openAddress(new URL(newURL).hash));
+    window.addEventListener('hashchange', ({ newURL }) => void this.openLink(new URL(newURL).hash));
     elementById('run', HTMLButtonElement).addEventListener('click', revealReply);
     elementById('reset', HTMLButtonElement).addEventListener('click', () => this.#resetConsole());
     elementById('time', HTMLButtonElement).addEventListener('click', () =>
-      this.#client.time(this.#form.input),
+      this.#engineClient.time(this.#form.input),
     );
     elementById('download', HTMLButtonElement).addEventListener('click', () => void this.#download());
     elementById('share', HTMLButtonElement).addEventListener('click', () => void this.#share());
@@ -64,19 +64,19 @@ export class Playground {
     elementById('download', HTMLButtonElement).hidden = kept !== undefined;
     if (kept !== undefined && location.hash === '') history.replaceState(null, '', kept);
     if (location.search === '?project') await this.#openProject();
-    else if (location.hash.length > 1) await this.openAddress(location.hash);
+    else if (location.hash.length > 1) await this.openLink(location.hash);
     else this.#open(this.#menu.choose(EXAMPLES[0]?.id));
   }
 
   run(): void {
     clearTimeout(this.#debounceTimer);
-    this.#client.run(this.#form.input);
+    this.#engineClient.run(this.#form.input);
   }
 
   #open(input: Partial<Input>): void {
-    this.#notice('');
+    this.#showNotice('');
     this.#form.open(input);
-    this.#clients.clear();
+    this.#clientPanel.clear();
     this.run();
   }
 
@@ -87,43 +87,47 @@ export class Playground {
   }
 
   /** Opens the link in a URL fragment. Falls back to the first example if the link is broken. */
-  async openAddress(hash: string): Promise<void> {
-    const { saved, problem = '' } = await openLink(hash, this.#form.servers);
-    if (saved === undefined) this.#open(this.#menu.choose(EXAMPLES[0]?.id));
+  async openLink(hash: string): Promise<void> {
+    const { state, problem = '' } = await decodeLink(hash, this.#form.servers);
+    if (state === undefined) this.#open(this.#menu.choose(EXAMPLES[0]?.id));
     else {
-      this.#open(saved);
-      this.#menu.adopt(this.#form.input, saved.example);
-      this.#linkedStep = saved.step;
-      this.#linkedCommands = saved.typed;
+      this.#open(state);
+      this.#menu.selectMatching(this.#form.input, state.example);
+      this.#linkedStep = state.step;
+      this.#linkedCommands = state.typed;
     }
-    this.#notice(problem);
+    this.#showNotice(problem);
   }
 
   /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
   async #openProject(): Promise<void> {
     const { files, dataset, input, name, caller = '' } = (await (await fetch('project')).json()) as Project;
-    if (dataset !== undefined) this.#client.load(dataset);
-    const { saved } = await openLink(location.hash, this.#form.servers);
-    this.#linkedStep = saved?.step;
-    const opened = (given: Partial<Input>): void => {
+    if (dataset !== undefined) this.#engineClient.load(dataset);
+    const { state } = await decodeLink(location.hash, this.#form.servers);
+    this.#linkedStep = state?.step;
+    const onOpened = (given: Partial<Input>): void => {
       this.#form.open(given);
       this.run();
     };
     if (files.length === 0) {
-      opened({ ...input, ...saved });
-      this.#notice(caller);
-      return this.#menu.record(this.#form.input, name);
+      onOpened({ ...input, ...state });
+      this.#showNotice(caller);
+      return this.#menu.saveDraft(this.#form.input, name);
     }
-    const user = { input: () => this.#form.input, opened, notice: (text: string) => this.#notice(text) };
-    this.#files = new FileBar(user, files);
-    const known = files.find((path) => path === saved?.file);
-    await this.#files.open(known ?? (files[0] as string), known === undefined ? input : saved);
+    const user = {
+      input: () => this.#form.input,
+      onOpened,
+      notice: (text: string) => this.#showNotice(text),
+    };
+    this.#fileBar = new FileBar(user, files);
+    const known = files.find((path) => path === state?.file);
+    await this.#fileBar.open(known ?? (files[0] as string), known === undefined ? input : state);
   }
 
   #runSoon(): void {
-    if (this.#files === undefined) this.#menu.record(this.#form.input);
-    else this.#files.edited();
-    if (this.#isNoticeTransient) this.#notice('');
+    if (this.#fileBar === undefined) this.#menu.saveDraft(this.#form.input);
+    else this.#fileBar.updateSaveButton();
+    if (this.#isNoticeTransient) this.#showNotice('');
     clearTimeout(this.#debounceTimer);
     this.#debounceTimer = setTimeout(() => this.run(), DEBOUNCE_MS);
   }
@@ -134,33 +138,33 @@ export class Playground {
       case 'answer':
         break;
       case 'heard':
-        this.#clients.heard(message.client, message.text, message.isWaiting);
+        this.#clientPanel.heard(message.client, message.text, message.isWaiting);
         break;
       case 'data':
         this.#showData(message.data, true);
         break;
       case 'reset':
-        this.#clients.disconnected();
+        this.#clientPanel.showResetNotice();
         break;
       case 'begun':
         this.#timeline.isRunning = true;
         break;
       case 'ran':
         this.#showRun(message.run);
-        this.#showMoment(message.run, message.moment);
+        this.#showStep(message.run, message.moment);
         if (this.#linkedStep !== undefined) this.#timeline.go(this.#linkedStep);
         this.#linkedStep = undefined;
-        if (this.#linkedCommands !== undefined) this.#clients.type(this.#linkedCommands.split('\n'));
+        if (this.#linkedCommands !== undefined) this.#clientPanel.type(this.#linkedCommands.split('\n'));
         this.#linkedCommands = undefined;
         break;
       case 'moment':
-        if (this.#run !== undefined) this.#showMoment(this.#run, message.moment);
+        if (this.#lastRun !== undefined) this.#showStep(this.#lastRun, message.moment);
         break;
       case 'timed':
         this.#showTiming(message.timing);
         break;
       case 'checked':
-        this.#form.show(message.findings);
+        this.#form.showDiagnostics(message.findings);
         break;
       default:
         message satisfies never;
@@ -177,78 +181,79 @@ export class Playground {
   }
 
   #showRun(run: Run): void {
-    this.#run = run;
+    this.#lastRun = run;
     this.#timeline.isRunning = false;
     this.#timeline.show(run);
-    this.#form.askForFunction(run.isLibrary);
-    elementById('data-errors', HTMLElement).textContent = run.dataErrors.join('\n');
+    this.#form.showFunctionField(run.isLibrary);
+    elementById('data-errors', HTMLElement).textContent = run.setupErrors.join('\n');
     elementById('printed-part', HTMLElement).hidden = run.printed.length === 0;
     elementById('printed', HTMLElement).textContent = run.printed.join('\n');
   }
 
-  #showMoment(run: Run, moment: StepState): void {
+  #showStep(run: Run, moment: StepState): void {
     const { line, step } = moment;
     this.#shownStep = line === undefined ? undefined : step;
-    this.#timeline.at(moment);
-    this.#form.mark(line);
+    this.#timeline.showStep(moment);
+    this.#form.highlightLine(line);
     elementById('now-title', HTMLElement).textContent =
       line === undefined ? 'Reply' : `Variables before line ${line}`;
-    elementById('now', HTMLElement).replaceChildren(...currentStepView(run, moment));
+    elementById('now', HTMLElement).replaceChildren(...renderCurrentStep(run, moment));
     showPreview(run, moment);
     this.#showData(moment, false);
     elementById('commands', HTMLElement).replaceChildren(
-      ...commandsView(run, moment, (step) => this.#client.go(step)),
+      ...renderCommands(run, moment, (step) => this.#engineClient.go(step)),
     );
     void this.#saveToUrl();
   }
 
   #showData(data: KeyList, isLive: boolean): void {
-    elementById('keys-now', HTMLElement).replaceChildren(...dataView(data));
+    elementById('keys-now', HTMLElement).replaceChildren(...renderData(data));
     elementById('live', HTMLElement).hidden = !isLive;
   }
 
   #resetConsole(): void {
-    this.#clients.clear();
+    this.#clientPanel.clear();
     this.run();
   }
 
   /** Reports that the worker had to be terminated. */
   #showTerminated(): void {
-    this.#clients.clear();
+    this.#clientPanel.clear();
     this.#timeline.isRunning = false;
     const text = "The script couldn't be paused, so it was terminated.";
     elementById('now', HTMLElement).replaceChildren(element('p', { class: 'notice' }, text));
   }
 
-  #notice(text: string): void {
+  #showNotice(text: string): void {
     elementById('notice', HTMLElement).textContent = text;
     this.#isNoticeTransient = false;
   }
 
   /** Shows a notice that disappears with the next edit. */
   #showTransientNotice(text: string): void {
-    this.#notice(text);
+    this.#showNotice(text);
     this.#isNoticeTransient = true;
   }
 
   async #saveToUrl(): Promise<void> {
-    const number = ++this.#links;
-    const link = await this.#link();
+    const number = ++this.#linkRequestCount;
+    const link = await this.#createLink();
     // Compression is asynchronous, so a newer link may already have been stored.
-    if (number === this.#links) history.replaceState(null, '', link.length > MAX_LINK_LENGTH ? '#' : link);
+    if (number === this.#linkRequestCount)
+      history.replaceState(null, '', link.length > MAX_LINK_LENGTH ? '#' : link);
   }
 
-  #link(): Promise<string> {
+  #createLink(): Promise<string> {
     return encodeLink({
       ...this.#form.input,
       step: this.#shownStep,
       example: this.#menu.lessonId,
-      file: this.#files?.path,
+      file: this.#fileBar?.path,
     });
   }
 
   async #download(): Promise<void> {
-    const page = new Blob([await buildOfflinePage(await this.#link())], { type: 'text/html' });
+    const page = new Blob([await buildOfflinePage(await this.#createLink())], { type: 'text/html' });
     const href = URL.createObjectURL(page);
     element('a', { href, download: 'script.html' }).click();
     URL.revokeObjectURL(href);
@@ -259,7 +264,7 @@ export class Playground {
    * instead.
    */
   async #share(): Promise<void> {
-    const link = await this.#link();
+    const link = await this.#createLink();
     const isLocal = ['', '127.0.0.1', 'localhost'].includes(location.hostname);
     const text = isLocal ? `npx tidelock play '${link}'` : new URL(link, location.href).href;
     const what = isLocal

@@ -1,5 +1,5 @@
 /** Bundles the page and its current state into one HTML file that works offline. */
-import { WORKER_CODE } from './worker-start.ts';
+import { WORKER_CODE_ELEMENT_ID } from './worker-start.ts';
 
 /**
  * Returns the HTML of a self-contained copy of the playground.
@@ -14,7 +14,7 @@ export async function buildOfflinePage(link: string): Promise<string> {
     '<html': `<html data-link="${link}"`,
     '<link rel="icon" href="icon.svg">': '',
     '<link rel="stylesheet" href="page.css">': `<style>${style}</style>`,
-    '<script src="start.js"></script>': `<script type="text/plain" id="${WORKER_CODE}">${escapeForScriptTag(worker)}</script><script>${escapeForScriptTag(start)}</script>`,
+    '<script src="start.js"></script>': `<script type="text/plain" id="${WORKER_CODE_ELEMENT_ID}">${escapeForScriptTag(worker)}</script><script>${escapeForScriptTag(start)}</script>`,
     '<script src="page.js"></script>': `<script>${escapeForScriptTag(code)}</script>`,
   };
   return Object.entries(parts).reduce((text, [part, whole]) => text.replace(part, () => whole), `${page}`);

@@ -4,7 +4,7 @@
  */
 import { EXAMPLES } from '../example/all.ts';
 import type { Example } from '../example/example.ts';
-import { isBasedOn, isSameSource, type Source } from '../example/resemblance.ts';
+import { type EditableFields, isBasedOn, isSameSource } from '../example/resemblance.ts';
 import type { Input } from '../protocol.ts';
 import { element, elementById } from './element.ts';
 
@@ -17,15 +17,15 @@ interface Draft {
   input: Input;
 }
 
-const EMPTY: Source = { script: '', keys: '', args: '', data: '' };
+const EMPTY_SCRIPT: EditableFields = { script: '', keys: '', args: '', data: '' };
 
 export class ScriptMenu {
   readonly #select = elementById('example', HTMLSelectElement);
-  readonly #group = element('optgroup', { label: 'Your scripts' });
+  readonly #draftGroup = element('optgroup', { label: 'Your scripts' });
   readonly #drafts: Draft[] = [];
   /** The draft in the editor; undefined while an example or the empty script is unchanged. */
-  #draft: Draft | undefined;
-  #origin: Example | undefined;
+  #currentDraft: Draft | undefined;
+  #originExample: Example | undefined;
   #lesson: Example | undefined;
 
   /** @param open is called with the entry that the visitor has chosen */
@@ -42,44 +42,48 @@ export class ScriptMenu {
 
   /** Selects an example or a draft, and returns its input. An unknown id selects the empty script. */
   choose(id: string | undefined): Partial<Input> {
-    this.#draft = this.#drafts.find(({ option }) => option.value === id);
-    this.#origin = this.#draft?.origin ?? EXAMPLES.find((each) => each.id === id);
-    const input = this.#draft?.input ?? this.#origin ?? EMPTY;
-    this.#show(input.script);
+    this.#currentDraft = this.#drafts.find(({ option }) => option.value === id);
+    this.#originExample = this.#currentDraft?.origin ?? EXAMPLES.find((each) => each.id === id);
+    const input = this.#currentDraft?.input ?? this.#originExample ?? EMPTY_SCRIPT;
+    this.#updateMenuAndLesson(input.script);
     return input;
   }
 
   /** Selects the menu entry that matches the input from a shared link. Adds a draft if no entry matches. */
-  adopt(input: Input, exampleId: string | undefined): void {
+  selectMatching(input: Input, exampleId: string | undefined): void {
     const known = this.#drafts.find((draft) => isSameSource(draft.input, input));
     this.choose(known?.option.value ?? exampleId);
-    this.record(input);
+    this.saveDraft(input);
   }
 
   /** Saves the visitor's input in the current draft. The first edit creates the draft, which gets the `name`. */
-  record(input: Input, name?: string): void {
-    if (this.#draft !== undefined) this.#draft.input = input;
-    else if (!isSameSource(input, this.#origin ?? EMPTY)) this.#draft = this.#addDraft(input, name);
-    this.#show(input.script);
+  saveDraft(input: Input, name?: string): void {
+    if (this.#currentDraft !== undefined) this.#currentDraft.input = input;
+    else if (!isSameSource(input, this.#originExample ?? EMPTY_SCRIPT))
+      this.#currentDraft = this.#addDraft(input, name);
+    this.#updateMenuAndLesson(input.script);
   }
 
   #addDraft(input: Input, name: string | undefined): Draft {
     const option = element('option', { value: `draft-${this.#drafts.length + 1}` });
-    const draft = { option, origin: this.#origin, name, input };
+    const draft = { option, origin: this.#originExample, name, input };
     this.#drafts.push(draft);
-    this.#group.append(option);
-    this.#select.prepend(this.#group);
+    this.#draftGroup.append(option);
+    this.#select.prepend(this.#draftGroup);
     return draft;
   }
 
-  #show(script: string): void {
-    const lesson = this.#origin !== undefined && isBasedOn(script, this.#origin) ? this.#origin : undefined;
-    if (this.#draft !== undefined) {
-      const number = this.#drafts.indexOf(this.#draft) + 1;
-      const name = this.#draft.name ?? (number === 1 ? 'Your script' : `Your script ${number}`);
-      this.#draft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
+  #updateMenuAndLesson(script: string): void {
+    const lesson =
+      this.#originExample !== undefined && isBasedOn(script, this.#originExample)
+        ? this.#originExample
+        : undefined;
+    if (this.#currentDraft !== undefined) {
+      const number = this.#drafts.indexOf(this.#currentDraft) + 1;
+      const name = this.#currentDraft.name ?? (number === 1 ? 'Your script' : `Your script ${number}`);
+      this.#currentDraft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
     }
-    this.#select.value = this.#draft?.option.value ?? this.#origin?.id ?? '';
+    this.#select.value = this.#currentDraft?.option.value ?? this.#originExample?.id ?? '';
     if (lesson === this.#lesson) return;
     this.#lesson = lesson;
     elementById('lesson', HTMLElement).hidden = lesson === undefined;

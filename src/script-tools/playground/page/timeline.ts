@@ -15,16 +15,16 @@ export interface TimelineActions {
  * To avoid clutter, a read command gets no tick mark if it is closer to the previous one than this fraction of the
  * slider's width.
  */
-const MIN_DISTANCE = 1 / 400;
+const MIN_TICK_SPACING = 1 / 400;
 
 export class Timeline {
   readonly #actions: TimelineActions;
   readonly #slider = elementById('step', HTMLInputElement);
   readonly #positionLabel = elementById('place', HTMLElement);
-  readonly #run = elementById('run', HTMLButtonElement);
-  readonly #back = elementById('back', HTMLButtonElement);
-  readonly #forward = elementById('forward', HTMLButtonElement);
-  #steps = 1;
+  readonly #runButton = elementById('run', HTMLButtonElement);
+  readonly #backButton = elementById('back', HTMLButtonElement);
+  readonly #forwardButton = elementById('forward', HTMLButtonElement);
+  #stepCount = 1;
   #isRunning = false;
 
   constructor(actions: TimelineActions) {
@@ -33,14 +33,14 @@ export class Timeline {
     const back = (): void => this.go(this.#slider.valueAsNumber - 1);
     const forward = (): void => this.go(this.#slider.valueAsNumber + 1);
     this.#slider.addEventListener('input', () => this.go(this.#slider.valueAsNumber));
-    this.#run.addEventListener('click', runOrStop);
-    this.#back.addEventListener('click', back);
-    this.#forward.addEventListener('click', forward);
+    this.#runButton.addEventListener('click', runOrStop);
+    this.#backButton.addEventListener('click', back);
+    this.#forwardButton.addEventListener('click', forward);
     listenToKeys({ F9: back, F10: forward, 'Control+Enter': runOrStop, 'Meta+Enter': runOrStop });
   }
 
   go(step: number): void {
-    if (step < 1 || step > this.#steps || this.#isRunning) return;
+    if (step < 1 || step > this.#stepCount || this.#isRunning) return;
     this.#slider.value = `${step}`;
     this.#actions.go(step);
   }
@@ -48,35 +48,35 @@ export class Timeline {
   /** Switches the button between Run and Stop. */
   set isRunning(isRunning: boolean) {
     this.#isRunning = isRunning;
-    this.#run.textContent = isRunning ? 'Stop' : 'Run';
-    this.#run.classList.toggle('stop', isRunning);
+    this.#runButton.textContent = isRunning ? 'Stop' : 'Run';
+    this.#runButton.classList.toggle('stop', isRunning);
     if (isRunning) this.#positionLabel.textContent = 'running…';
   }
 
   show(run: Run): void {
-    this.#steps = run.steps;
-    this.#slider.max = `${Math.max(run.steps, 1)}`;
-    elementById('marks', HTMLElement).replaceChildren(...marksOf(run));
+    this.#stepCount = run.stepCount;
+    this.#slider.max = `${Math.max(run.stepCount, 1)}`;
+    elementById('marks', HTMLElement).replaceChildren(...renderTickMarks(run));
   }
 
-  at({ step, line, functionName }: StepState): void {
+  showStep({ step, line, functionName }: StepState): void {
     this.#slider.value = `${step}`;
-    this.#back.disabled = step <= 1;
-    this.#forward.disabled = step >= this.#steps;
+    this.#backButton.disabled = step <= 1;
+    this.#forwardButton.disabled = step >= this.#stepCount;
     const within = functionName === undefined ? '' : ` in ${functionName}`;
     const where = line === undefined ? 'finished' : `line ${line}${within}`;
-    const text = `${where} · step ${step.toLocaleString('en')} of ${this.#steps.toLocaleString('en')}`;
-    this.#positionLabel.textContent = this.#steps === 0 ? 'not run' : text;
+    const text = `${where} · step ${step.toLocaleString('en')} of ${this.#stepCount.toLocaleString('en')}`;
+    this.#positionLabel.textContent = this.#stepCount === 0 ? 'not run' : text;
     this.#slider.setAttribute('aria-valuetext', this.#positionLabel.textContent);
   }
 }
 
-function marksOf({ commands, steps }: Run): readonly Node[] {
+function renderTickMarks({ commands, stepCount }: Run): readonly Node[] {
   let last = Number.NEGATIVE_INFINITY;
   return commands.flatMap(({ step, isWrite }) => {
     // A command runs between the step that shows its line and the next step, so its tick goes halfway between them.
-    const at = (step - 0.5) / Math.max(steps - 1, 1);
-    if (!isWrite && at - last < MIN_DISTANCE) return [];
+    const at = (step - 0.5) / Math.max(stepCount - 1, 1);
+    if (!isWrite && at - last < MIN_TICK_SPACING) return [];
     last = at;
     const mark = element('i', { class: isWrite ? 'write' : '' });
     mark.style.left = `${100 * Math.min(at, 1)}%`;

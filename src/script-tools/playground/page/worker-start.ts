@@ -8,10 +8,10 @@ declare global {
 }
 
 /** The id of the element that contains the worker's code in a downloaded, single-file page. */
-export const WORKER_CODE = 'worker-code';
+export const WORKER_CODE_ELEMENT_ID = 'worker-code';
 
 export function startWorker(): Worker {
-  const code = document.getElementById(WORKER_CODE)?.textContent;
+  const code = document.getElementById(WORKER_CODE_ELEMENT_ID)?.textContent;
   if (code === undefined || code === null) return new Worker('worker.js');
   return new Worker(URL.createObjectURL(new Blob([code], { type: 'text/javascript' })));
 }

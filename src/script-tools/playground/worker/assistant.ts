@@ -9,12 +9,12 @@ import { commandOf, completionsAfter, replyTypeText } from '../../lint/editor/co
 import { nameCompletions } from '../../lint/editor/name.ts';
 import { nameAt } from '../../lint/editor/outline.ts';
 import { requestAt } from '../../lint/editor/request.ts';
-import { scriptLinter } from '../../lint/lint.ts';
+import { createScriptLinter } from '../../lint/lint.ts';
 import { makeSandboxes, type Sandboxes } from '../../lint/sandbox/globals.ts';
-import { typeText } from '../../lint/value/type-text.ts';
-import type { Completions, Explanation, PageDiagnostic } from '../protocol.ts';
+import { formatType } from '../../lint/value/type-text.ts';
+import type { Completions, HoverInfo, PageDiagnostic } from '../protocol.ts';
 
-export class Assistant {
+export class EditorAssistant {
   #cachedSandboxes: Sandboxes | undefined;
 
   get #sandboxes(): Sandboxes {
@@ -25,18 +25,18 @@ export class Assistant {
   /** Returns completions for the word that ends at offset `at`. */
   complete(text: string, at: number): Completions {
     const request = requestAt(text, at);
-    const word = request?.words[request.index];
+    const word = request?.args[request.index];
     const written = text.slice(word?.start ?? at, at);
     if (request !== undefined && /^['"]/.test(written)) {
-      const before = request.words.slice(0, request.index).map((each) => each.text);
+      const before = request.args.slice(0, request.index).map((each) => each.text);
       return { from: at - written.length + 1, names: completionsAfter(before).map(toCompletion) };
     }
     const [name = ''] = /\w*$/.exec(text.slice(0, at)) ?? [];
-    const names = nameCompletions(text.slice(0, at), this.#sandboxes.script);
+    const names = nameCompletions(text.slice(0, at), this.#sandboxes.scriptGlobals);
     return { from: at - name.length, names: names.map((each) => ({ name: each.name })) };
   }
 
-  explain(text: string, at: number): Explanation | undefined {
+  explain(text: string, at: number): HoverInfo | undefined {
     const use = nameAt(text, at, this.#sandboxes);
     if (use !== undefined) {
       const { variable, value } = use;
@@ -44,13 +44,13 @@ export class Assistant {
       return {
         start: use.at,
         end: use.at + variable.name.length,
-        code: `${variable.name}: ${typeText(value)}`,
+        code: `${variable.name}: ${formatType(value)}`,
         text: from,
       };
     }
     const request = requestAt(text, at);
-    const word = request?.words[request.index];
-    const words = request?.words.map((each) => each.text) ?? [];
+    const word = request?.args[request.index];
+    const words = request?.args.map((each) => each.text) ?? [];
     const command = word?.text === undefined ? undefined : commandOf(words);
     if (command === undefined || word === undefined) return undefined;
     const reply = `Return type in Lua: ${replyTypeText(command, words)}`;
@@ -74,7 +74,7 @@ export class Assistant {
    * @param server the version to check against; empty allows the commands of every version
    */
   diagnosticsIn(text: string, server: string): readonly PageDiagnostic[] {
-    const find = scriptLinter(server === '' ? {} : { target: server });
+    const find = createScriptLinter(server === '' ? {} : { target: server });
     const lines = text.split('\n');
     const offsetOf = ({ line, column }: LineAndColumn): number =>
       lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);

@@ -3,13 +3,13 @@
  * the panel shows this engine. Clients can block and subscribe as on a real server, so the clock follows real time.
  */
 import { type ByteString, fromText, toText } from '../../../base/bytes.ts';
-import { startTimeout } from '../../../base/event-loop.ts';
+import { realSetTimeout } from '../../../base/event-loop.ts';
 import { type Reply, Sequence } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type Session, SILENT_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import { asReceived, formatReply } from '../../../embedded/wire/reply-text.ts';
+import { formatReply, toResp2Reply } from '../../../embedded/wire/reply-text.ts';
 import type { Input, KeyList } from '../protocol.ts';
 import { helpText } from './help.ts';
 import { requestsOf } from './request.ts';
@@ -33,8 +33,8 @@ export class ConsoleClients {
   readonly #listener: ConsoleListener;
   readonly #sessions = new Map<number, Session>();
   readonly #clock = new RealWorld();
-  #lastMs = this.#clock.monotonicMs();
-  #refreshedAtMs = this.#lastMs;
+  #lastTickAtMs = this.#clock.monotonicMs();
+  #refreshedAtMs = this.#lastTickAtMs;
   /** Whether the Data panel is out of date: there was a write, or it shows a TTL. */
   #isStale = true;
   #isOpen = true;
@@ -51,7 +51,7 @@ export class ConsoleClients {
   }
 
   /** Splits a line into arguments as redis-cli does, and runs the command. */
-  type(client: number, line: string): void {
+  runLine(client: number, line: string): void {
     const words = splitArguments(fromText(line));
     if (words === undefined) this.#onReply(client, 'Invalid argument(s)', false);
     else if (words[0]?.toLowerCase() === 'help')
@@ -60,13 +60,13 @@ export class ConsoleClients {
   }
 
   /** Runs the editor's script from this client, with EVAL or FCALL. */
-  run(client: number, input: Input): void {
+  runScript(client: number, input: Input): void {
     for (const request of requestsOf(input)) this.#send(client, request);
   }
 
   #send(client: number, argv: readonly ByteString[]): void {
     const { core } = this.#engine;
-    this.#advance();
+    this.#advanceClock();
     const session = this.#sessionOf(client);
     try {
       const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
@@ -83,7 +83,7 @@ export class ConsoleClients {
   }
 
   #refresh(): void {
-    this.#refreshedAtMs = this.#lastMs;
+    this.#refreshedAtMs = this.#lastTickAtMs;
     if (!this.#isStale) return;
     const data = this.#data.listKeys();
     this.#isStale = data.keys.some(({ ttlMs }) => ttlMs !== undefined);
@@ -121,15 +121,15 @@ export class ConsoleClients {
 
   #tick(): void {
     if (!this.#isOpen) return;
-    this.#advance();
-    if (this.#lastMs - this.#refreshedAtMs >= REFRESH_MS) this.#refresh();
-    startTimeout(() => this.#tick(), TICK_MS);
+    this.#advanceClock();
+    if (this.#lastTickAtMs - this.#refreshedAtMs >= REFRESH_MS) this.#refresh();
+    realSetTimeout(() => this.#tick(), TICK_MS);
   }
 
-  #advance(): void {
+  #advanceClock(): void {
     const nowMs = this.#clock.monotonicMs();
-    const passedMs = Math.floor(nowMs - this.#lastMs);
-    this.#lastMs += passedMs;
+    const passedMs = Math.floor(nowMs - this.#lastTickAtMs);
+    this.#lastTickAtMs += passedMs;
     if (passedMs > 0) this.#engine.clock.advance(passedMs);
   }
 }
@@ -137,5 +137,5 @@ export class ConsoleClients {
 /** Formats a reply as redis-cli does. One command can have several replies, such as SUBSCRIBE with two channels. */
 function textOf(reply: Reply): string {
   if (reply instanceof Sequence) return reply.replies.map(textOf).join('\n');
-  return formatReply(asReceived(reply), { raw: false }).trimEnd();
+  return formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
 }

@@ -1,22 +1,22 @@
 /** Computes the diff between a key's current value and its value before the script ran. */
 import type { Key, ValueRow } from '../protocol.ts';
-import type { ReadKey, ReadPart } from './key-reader.ts';
+import type { KeySnapshot, SnapshotRow } from './key-reader.ts';
 
 /** The maximum number of fields, members or elements shown for a key. */
-const MAX_PARTS = 40;
+const MAX_SHOWN_ROWS = 40;
 
 /** Returns a key with its changes marked, or undefined if the key exists neither before nor now. */
 export function compareKey(
   name: string,
-  before: ReadKey | undefined,
-  now: ReadKey | undefined,
+  before: KeySnapshot | undefined,
+  now: KeySnapshot | undefined,
 ): Key | undefined {
   const shown = now ?? before;
   if (shown === undefined) return undefined;
   const isOther = before !== undefined && now !== undefined && before.type !== now.type;
   const parts = isOther
-    ? [...before.parts.map(removed), ...now.parts.map(added)]
-    : compareParts(before?.parts ?? [], now?.parts ?? [], shown.type === 'list');
+    ? [...before.rows.map(markRemoved), ...now.rows.map(markAdded)]
+    : compareRows(before?.rows ?? [], now?.rows ?? [], shown.type === 'list');
   const change =
     before === undefined
       ? 'new'
@@ -27,7 +27,7 @@ export function compareKey(
             before.size !== now.size
           ? 'changed'
           : undefined;
-  const kept = pickChangedFirst(parts, MAX_PARTS);
+  const kept = pickChangedFirst(parts, MAX_SHOWN_ROWS);
   const { type, size, ttlMs } = shown;
   return {
     name,
@@ -35,27 +35,27 @@ export function compareKey(
     size,
     ...(ttlMs !== undefined && { ttlMs }),
     ...(change !== undefined && { change }),
-    parts: kept,
-    hiddenParts: Math.max(type === 'string' ? 0 : size, parts.length) - kept.length,
+    rows: kept,
+    hiddenRowCount: Math.max(type === 'string' ? 0 : size, parts.length) - kept.length,
   };
 }
 
-const removed = (part: ReadPart): ValueRow => ({ ...part, change: 'gone' });
-const added = (part: ReadPart): ValueRow => ({ ...part, change: 'new' });
+const markRemoved = (part: SnapshotRow): ValueRow => ({ ...part, change: 'gone' });
+const markAdded = (part: SnapshotRow): ValueRow => ({ ...part, change: 'new' });
 
-function compareParts(
-  before: readonly ReadPart[],
-  now: readonly ReadPart[],
+function compareRows(
+  before: readonly SnapshotRow[],
+  now: readonly SnapshotRow[],
   isList: boolean,
 ): readonly ValueRow[] {
-  return isList ? compareElements(before, now) : compareNamed(before, now);
+  return isList ? compareElements(before, now) : compareNamedRows(before, now);
 }
 
 /**
  * Diffs two lists. Their common prefix and suffix are unchanged, and everything in between is shown as removed and
  * added.
  */
-function compareElements(before: readonly ReadPart[], now: readonly ReadPart[]): readonly ValueRow[] {
+function compareElements(before: readonly SnapshotRow[], now: readonly SnapshotRow[]): readonly ValueRow[] {
   const max = Math.min(before.length, now.length);
   let start = 0;
   while (start < max && before[start]?.text === now[start]?.text) start++;
@@ -63,21 +63,21 @@ function compareElements(before: readonly ReadPart[], now: readonly ReadPart[]):
   while (end < max - start && before.at(-1 - end)?.text === now.at(-1 - end)?.text) end++;
   return [
     ...now.slice(0, start),
-    ...before.slice(start, before.length - end).map(removed),
-    ...now.slice(start, now.length - end).map(added),
+    ...before.slice(start, before.length - end).map(markRemoved),
+    ...now.slice(start, now.length - end).map(markAdded),
     ...now.slice(now.length - end),
   ];
 }
 
-function compareNamed(before: readonly ReadPart[], now: readonly ReadPart[]): readonly ValueRow[] {
+function compareNamedRows(before: readonly SnapshotRow[], now: readonly SnapshotRow[]): readonly ValueRow[] {
   const left = new Map(before.map((part) => [part.name, part]));
   const parts = now.map((part): ValueRow => {
     const old = left.get(part.name);
     left.delete(part.name);
-    if (old === undefined) return added(part);
+    if (old === undefined) return markAdded(part);
     return old.text === part.text ? part : { ...part, before: old.text, change: 'changed' };
   });
-  return [...parts, ...[...left.values()].map(removed)];
+  return [...parts, ...[...left.values()].map(markRemoved)];
 }
 
 /** Picks up to `max` items, preferring changed ones, and keeps their original order. */

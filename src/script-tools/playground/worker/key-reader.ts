@@ -4,73 +4,76 @@ import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
 
 /** Runs a read-only command and returns its RESP2 reply. */
-export type Read = (...argv: readonly string[]) => Reply;
+export type ReadOnlyCaller = (...argv: readonly string[]) => Reply;
 
-export interface ReadPart {
+export interface SnapshotRow {
   readonly name: string;
   readonly text: string;
 }
 
-export interface ReadKey {
+export interface KeySnapshot {
   readonly type: string;
   /** The number of elements, members, fields or entries, or the length of a string in bytes. */
   readonly size: number;
   readonly ttlMs: number | undefined;
-  readonly parts: readonly ReadPart[];
+  readonly rows: readonly SnapshotRow[];
 }
 
 /** Limits for how many items of a value are read, and how many characters of each item are shown. */
-const MAX_PARTS = 1000;
+const MAX_READ_ROWS = 1000;
 const MAX_CHARACTERS = 400;
 
 /** Returns undefined if the key doesn't exist. */
-export function readKey(read: Read, key: ByteString): ReadKey | undefined {
+export function readKey(read: ReadOnlyCaller, key: ByteString): KeySnapshot | undefined {
   const type = stringOf(read('TYPE', key));
   if (type === 'none') return undefined;
   const ttlMs = Number(read('PTTL', key));
-  const { size, parts } = (VALUES[type] ?? unknown)(read, key);
-  return { type, size, ttlMs: ttlMs < 0 ? undefined : ttlMs, parts };
+  const { size, rows } = (READER_BY_TYPE[type] ?? readUnknownType)(read, key);
+  return { type, size, ttlMs: ttlMs < 0 ? undefined : ttlMs, rows };
 }
 
-type ReadValue = (read: Read, key: ByteString) => Pick<ReadKey, 'size' | 'parts'>;
+type ValueReader = (read: ReadOnlyCaller, key: ByteString) => Pick<KeySnapshot, 'size' | 'rows'>;
 
 /** A reader for each type name that TYPE returns. */
-const VALUES: Readonly<Record<string, ReadValue>> = {
+const READER_BY_TYPE: Readonly<Record<string, ValueReader>> = {
   string(read, key) {
     const size = Number(read('STRLEN', key));
     const value = read('GETRANGE', key, '0', `${MAX_CHARACTERS}`) as ByteString;
-    return { size, parts: [{ name: '', text: quoted(value) }] };
+    return { size, rows: [{ name: '', text: quoteValue(value) }] };
   },
   list(read, key) {
-    const elements = read('LRANGE', key, '0', `${MAX_PARTS - 1}`) as readonly ByteString[];
+    const elements = read('LRANGE', key, '0', `${MAX_READ_ROWS - 1}`) as readonly ByteString[];
     return {
       size: Number(read('LLEN', key)),
-      parts: elements.map((each) => ({ name: '', text: quoted(each) })),
+      rows: elements.map((each) => ({ name: '', text: quoteValue(each) })),
     };
   },
   set(read, key) {
-    const [, members] = read('SSCAN', key, '0', 'COUNT', `${MAX_PARTS}`) as readonly [Reply, ByteString[]];
+    const [, members] = read('SSCAN', key, '0', 'COUNT', `${MAX_READ_ROWS}`) as readonly [
+      Reply,
+      ByteString[],
+    ];
     return {
       size: Number(read('SCARD', key)),
-      parts: members.toSorted().map((each) => ({ name: quoted(each), text: '' })),
+      rows: members.toSorted().map((each) => ({ name: quoteValue(each), text: '' })),
     };
   },
   hash(read, key) {
-    const [, pairs] = read('HSCAN', key, '0', 'COUNT', `${MAX_PARTS}`) as readonly [Reply, ByteString[]];
-    return { size: Number(read('HLEN', key)), parts: toPairs(pairs) };
+    const [, pairs] = read('HSCAN', key, '0', 'COUNT', `${MAX_READ_ROWS}`) as readonly [Reply, ByteString[]];
+    return { size: Number(read('HLEN', key)), rows: toPairs(pairs) };
   },
   zset(read, key) {
-    const pairs = read('ZRANGE', key, '0', `${MAX_PARTS - 1}`, 'WITHSCORES') as readonly ByteString[];
-    const parts = toPairs(pairs).map(({ name, text }) => ({ name, text: text.slice(1, -1) }));
-    return { size: Number(read('ZCARD', key)), parts };
+    const pairs = read('ZRANGE', key, '0', `${MAX_READ_ROWS - 1}`, 'WITHSCORES') as readonly ByteString[];
+    const rows = toPairs(pairs).map(({ name, text }) => ({ name, text: text.slice(1, -1) }));
+    return { size: Number(read('ZCARD', key)), rows };
   },
   stream(read, key) {
-    const entries = read('XRANGE', key, '-', '+', 'COUNT', `${MAX_PARTS}`) as readonly [
+    const entries = read('XRANGE', key, '-', '+', 'COUNT', `${MAX_READ_ROWS}`) as readonly [
       ByteString,
       ByteString[],
     ][];
-    const parts = entries.map(([id, fields]) => ({ name: id, text: fields.map(quoted).join(' ') }));
-    return { size: Number(read('XLEN', key)), parts };
+    const rows = entries.map(([id, fields]) => ({ name: id, text: fields.map(quoteValue).join(' ') }));
+    return { size: Number(read('XLEN', key)), rows };
   },
   /** A JSON document: one row for each member of a top-level object, or else one row for the whole value. */
   'ReJSON-RL'(read, key) {
@@ -79,26 +82,26 @@ const VALUES: Readonly<Record<string, ReadValue>> = {
       return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)}…`;
     };
     const [names] = read('JSON.OBJKEYS', key, '$') as readonly [readonly ByteString[] | null];
-    if (!names?.length) return { size: 0, parts: [{ name: '', text: textAt('$') }] };
-    const parts = names
-      .slice(0, MAX_PARTS)
-      .map((name) => ({ name: quoted(name), text: textAt(`$["${name.replace(/["\\]/g, '\\$&')}"]`) }));
-    return { size: names.length, parts };
+    if (!names?.length) return { size: 0, rows: [{ name: '', text: textAt('$') }] };
+    const rows = names
+      .slice(0, MAX_READ_ROWS)
+      .map((name) => ({ name: quoteValue(name), text: textAt(`$["${name.replace(/["\\]/g, '\\$&')}"]`) }));
+    return { size: names.length, rows };
   },
 };
 
-function unknown(): ReturnType<ReadValue> {
-  return { size: 0, parts: [] };
+function readUnknownType(): ReturnType<ValueReader> {
+  return { size: 0, rows: [] };
 }
 
-function toPairs(words: readonly ByteString[]): readonly ReadPart[] {
-  const parts: ReadPart[] = [];
+function toPairs(words: readonly ByteString[]): readonly SnapshotRow[] {
+  const parts: SnapshotRow[] = [];
   for (let i = 0; i + 1 < words.length; i += 2)
-    parts.push({ name: quoted(words[i] as ByteString), text: quoted(words[i + 1] as ByteString) });
+    parts.push({ name: quoteValue(words[i] as ByteString), text: quoteValue(words[i + 1] as ByteString) });
   return parts;
 }
 
-function quoted(word: ByteString): string {
+function quoteValue(word: ByteString): string {
   return word.length <= MAX_CHARACTERS
     ? quoteArgument(word)
     : `${quoteArgument(bytes(word.slice(0, MAX_CHARACTERS)))}…`;

@@ -1,12 +1,12 @@
 /** The web worker's entry point, which handles the page's messages. A new run cancels the previous one. */
-import { nextTurn } from '../../../base/event-loop.ts';
-import type { Completions, Explanation, FromWorker, Input, Question, ToWorker } from '../protocol.ts';
-import { Assistant } from './assistant.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
+import type { Completions, FromWorker, HelpRequest, HoverInfo, Input, ToWorker } from '../protocol.ts';
+import { EditorAssistant } from './assistant.ts';
 import { ConsoleClients } from './client.ts';
 import { Workbench } from './workbench.ts';
 
 /** The part of the worker's global scope that we use. This file is compiled without the DOM types. */
-interface Scope {
+interface WorkerScope {
   onmessage: ((event: { readonly data: ToWorker }) => void) | null;
   postMessage(message: FromWorker): void;
 }
@@ -18,10 +18,10 @@ type Handlers = {
 class PageWorker {
   readonly #send: (message: FromWorker) => void;
   readonly #workbench = new Workbench();
-  readonly #assistant = new Assistant();
+  readonly #assistant = new EditorAssistant();
   #consoleClients: ConsoleClients | undefined;
   /** The id of the latest run. */
-  #current = 0;
+  #currentRunId = 0;
   #isRunning = false;
   #isStopped = false;
 
@@ -30,51 +30,51 @@ class PageWorker {
   }
 
   readonly #handlers: Handlers = {
-    load: ({ dataset }) => this.#workbench.load(dataset),
+    load: ({ dataset }) => this.#workbench.loadDataset(dataset),
     run: ({ id, input }) => void this.#run(id, input),
     check: ({ id, input: { script, server } }) =>
       this.#send({ kind: 'checked', id, findings: this.#assistant.diagnosticsIn(script, server) }),
     go: ({ id, step }) => {
-      if (id !== this.#current || this.#isRunning) return;
+      if (id !== this.#currentRunId || this.#isRunning) return;
       this.#closeConsole();
       this.#send({ kind: 'moment', id, moment: this.#workbench.goTo(step) });
     },
-    time: ({ id, input }) => this.#send({ kind: 'timed', id, timing: this.#workbench.time(input) }),
+    time: ({ id, input }) => this.#send({ kind: 'timed', id, timing: this.#workbench.profile(input) }),
     seek: ({ id, line }) => {
-      if (id !== this.#current || this.#isRunning) return;
+      if (id !== this.#currentRunId || this.#isRunning) return;
       this.#closeConsole();
-      this.#send({ kind: 'moment', id, moment: this.#workbench.seek(line) });
+      this.#send({ kind: 'moment', id, moment: this.#workbench.seekLine(line) });
     },
     stop: () => {
       this.#isStopped = true;
     },
     ask: ({ number, question }) => this.#send({ kind: 'answer', number, answer: this.#answerTo(question) }),
-    type: ({ client, line }) => this.#openConsole().type(client, line),
-    eval: ({ client, input }) => this.#openConsole().run(client, input),
+    type: ({ client, line }) => this.#openConsole().runLine(client, line),
+    eval: ({ client, input }) => this.#openConsole().runScript(client, input),
   };
 
-  hear(message: ToWorker): void {
+  handleMessage(message: ToWorker): void {
     const handle = this.#handlers[message.kind] as (message: ToWorker) => void;
     handle(message);
   }
 
   async #run(id: number, input: Input): Promise<void> {
-    this.#current = id;
+    this.#currentRunId = id;
     this.#isStopped = false;
     this.#isRunning = true;
     this.#closeConsole();
     this.#send({ kind: 'begun', id });
     const run = await this.#workbench.run(input, async () => {
-      await new Promise<void>((resolve) => nextTurn(resolve));
-      return this.#current === id && !this.#isStopped;
+      await new Promise<void>((resolve) => realSetImmediate(resolve));
+      return this.#currentRunId === id && !this.#isStopped;
     });
-    if (this.#current !== id) return;
+    if (this.#currentRunId !== id) return;
     this.#isRunning = false;
     this.#closeConsole();
-    this.#send({ kind: 'ran', id, run, moment: this.#workbench.goTo(run.steps) });
+    this.#send({ kind: 'ran', id, run, moment: this.#workbench.goTo(run.stepCount) });
   }
 
-  #answerTo({ about, script, at }: Question): Completions | Explanation | undefined {
+  #answerTo({ about, script, at }: HelpRequest): Completions | HoverInfo | undefined {
     if (about === 'usage') return this.#assistant.usage(script);
     return about === 'completion'
       ? this.#assistant.complete(script, at)
@@ -101,7 +101,7 @@ class PageWorker {
   }
 }
 
-const scope = globalThis as never as Scope;
+const scope = globalThis as never as WorkerScope;
 const worker = new PageWorker((message) => scope.postMessage(message));
-scope.onmessage = ({ data }) => worker.hear(data);
+scope.onmessage = ({ data }) => worker.handleMessage(data);
 scope.postMessage({ kind: 'ready' });

@@ -7,7 +7,7 @@ import type { Outcome } from '../../../embedded/core/command/outcome.ts';
 import type { Core } from '../../../embedded/core/core.ts';
 import type { ScriptRunner } from '../../../embedded/core/port/script-runner.ts';
 import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runner.ts';
-import type { Point, Probe } from '../../../vm/code/probe.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 
 /** Creates a script runner that reports each line of its scripts and functions to `clock`. */
 export function createTimedRunner(core: Core, clock: LineClock): ScriptRunner {
@@ -26,37 +26,38 @@ export function createTimedRunner(core: Core, clock: LineClock): ScriptRunner {
 
 export class LineClock implements Probe {
   readonly #now: () => number;
-  readonly #ms = new Map<number, number>();
+  readonly #msByLine = new Map<number, number>();
   #line = 0;
-  #sinceMs = 0;
+  #lineStartedAtMs = 0;
 
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  before({ proto, pc, isBeginning, name }: Point): string {
-    return isBeginning ? `${name(this.#enter)}(${proto.lines[pc]});` : '';
+  before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
+    return startsLineOrBlock ? `${bindValue(this.#enterLine)}(${proto.lines[pc]});` : '';
   }
 
   /** Adds the elapsed time to the previous line. Line 0 means that the script has finished. */
-  readonly #enter = (line: number): void => {
+  readonly #enterLine = (line: number): void => {
     const nowMs = this.#now();
-    if (this.#line !== 0) this.#ms.set(this.#line, (this.#ms.get(this.#line) ?? 0) + nowMs - this.#sinceMs);
+    if (this.#line !== 0)
+      this.#msByLine.set(this.#line, (this.#msByLine.get(this.#line) ?? 0) + nowMs - this.#lineStartedAtMs);
     this.#line = line;
-    this.#sinceMs = nowMs;
+    this.#lineStartedAtMs = nowMs;
   };
 
   end(): void {
-    this.#enter(0);
+    this.#enterLine(0);
   }
 
   reset(): void {
-    this.#ms.clear();
+    this.#msByLine.clear();
   }
 
   /** Each line's share of the total time, from 0 to 1. */
   get shares(): readonly { readonly line: number; readonly share: number }[] {
-    const all = [...this.#ms.values()].reduce((sum, ms) => sum + ms, 0);
-    return [...this.#ms].map(([line, ms]) => ({ line, share: all === 0 ? 0 : ms / all }));
+    const all = [...this.#msByLine.values()].reduce((sum, ms) => sum + ms, 0);
+    return [...this.#msByLine].map(([line, ms]) => ({ line, share: all === 0 ? 0 : ms / all }));
   }
 }

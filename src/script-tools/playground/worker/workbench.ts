@@ -10,24 +10,24 @@ import type { CompatServer } from '../../../embedded/compat/compat.ts';
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import { keysWrittenBy } from '../../../embedded/core/command/written-key.ts';
 import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
-import { OriginalData } from '../../../embedded/engine/debug/original-data.ts';
+import { OriginalDataRestorer } from '../../../embedded/engine/debug/original-data.ts';
 import { ScriptData } from '../../../embedded/engine/debug/script-data.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../../embedded/engine/plain-reply.ts';
 import { applyEffects } from '../../../embedded/engine/script/apply-effects.ts';
 import { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import { asReceived, formatReply } from '../../../embedded/wire/reply-text.ts';
+import { formatReply, toResp2Reply } from '../../../embedded/wire/reply-text.ts';
 import type { Command, Dataset, Input, Key, KeyList, Run, StepState, Timing } from '../protocol.ts';
 import { compareKey, pickChangedFirst } from './difference.ts';
-import { type Read, type ReadKey, readKey } from './key-reader.ts';
+import { type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
 import { createTimedRunner, LineClock } from './profiler.ts';
 import { requestsOf } from './request.ts';
 
 /** Limits for how much of a run is sent to the page. */
 const MAX_COMMANDS = 1000;
 const MAX_KEYS = 100;
-const MAX_PRINTED = 200;
+const MAX_LOG_LINES = 200;
 const MAX_CHARACTERS = 2000;
 /**
  * The size limit for the script's reply. It is much higher than the other limits, because the visitor can copy the full
@@ -35,27 +35,27 @@ const MAX_CHARACTERS = 2000;
  */
 const MAX_REPLY_LENGTH = 10_000_000;
 
-/** How long the profiler repeats a script. The first `WARM_SHARE` of that time warms up the JIT and isn't counted. */
+/** How long the profiler repeats a script. The first `WARM_UP_FRACTION` of that time warms up the JIT and isn't counted. */
 const PROFILE_MS = 500;
-const WARM_SHARE = 0.2;
+const WARM_UP_FRACTION = 0.2;
 
-/** The data as the setup commands leave it, before the script runs. `known` caches the keys that have been read. */
-interface Data {
+/** The data as the setup commands leave it, before the script runs. `snapshotsByKey` caches the keys that have been read. */
+interface InitialData {
   /** The input that the data was built from, as a cache key. */
-  readonly source: string;
+  readonly cacheKey: string;
   readonly engine: Engine;
-  readonly read: Read;
-  readonly names: readonly ByteString[];
+  readonly read: ReadOnlyCaller;
+  readonly keyNames: readonly ByteString[];
   readonly errors: readonly string[];
-  readonly known: Map<ByteString, ReadKey | undefined>;
+  readonly snapshotsByKey: Map<ByteString, KeySnapshot | undefined>;
 }
 
 /** A script that has been run, and its number of steps. The end of the script counts as a step. */
 interface RecordedRun {
   readonly script: ScriptDebugger;
-  steps: number;
+  stepCount: number;
   /** Whether the script ran to completion. */
-  isWhole: boolean;
+  isComplete: boolean;
 }
 
 /** The console's copy of the data. */
@@ -69,14 +69,14 @@ export interface ConsoleData {
 export class Workbench {
   readonly #clock = new RealWorld();
   #dataset: Dataset | undefined;
-  #data: Data | undefined;
+  #initialData: InitialData | undefined;
   #lastRun: RecordedRun | undefined;
 
   /** Sets the data that all later runs start with. */
-  load(dataset: Dataset): void {
+  loadDataset(dataset: Dataset): void {
     this.#dataset = dataset;
-    void this.#data?.engine.close();
-    this.#data = undefined;
+    void this.#initialData?.engine.close();
+    this.#initialData = undefined;
   }
 
   /**
@@ -87,14 +87,14 @@ export class Workbench {
   async run(input: Input, shouldContinue: () => Promise<boolean>): Promise<Run> {
     const data = this.#dataFor(input);
     const printed: string[] = [];
-    const script = open(input, data.engine, (text) => {
-      if (printed.length < MAX_PRINTED) printed.push(truncate(toText(text as ByteString)));
+    const script = openInDebugger(input, data.engine, (text) => {
+      if (printed.length < MAX_LOG_LINES) printed.push(truncate(toText(text as ByteString)));
     });
     const isOpen = script instanceof ScriptDebugger;
-    const opened = isOpen ? { script, steps: 0, isWhole: false } : undefined;
+    const opened = isOpen ? { script, stepCount: 0, isComplete: false } : undefined;
     this.#lastRun = opened;
     let failure: ErrorReply | undefined;
-    const stopped = isOpen
+    const stopMessage = isOpen
       ? await runToEnd(script, shouldContinue).catch((error: Error) => {
           // The run rejects if a command needs something that browsers lack, such as a socket.
           failure = new ErrorReply(`ERR ${error.message}`);
@@ -102,35 +102,35 @@ export class Workbench {
         })
       : undefined;
     const reply = failure ?? (isOpen ? script.reply : script);
-    const steps = isOpen ? script.step + (reply === undefined ? 0 : 1) : 0;
+    const stepCount = isOpen ? script.step + (reply === undefined ? 0 : 1) : 0;
     if (opened !== undefined) {
-      opened.steps = steps;
-      opened.isWhole = opened.script.reply !== undefined;
+      opened.stepCount = stepCount;
+      opened.isComplete = opened.script.reply !== undefined;
     }
     return {
-      steps,
+      stepCount,
       ...(reply !== undefined && { reply: formatTruncatedReply(reply) }),
       isError: reply instanceof ErrorReply,
       isLibrary: isLibrary(fromText(input.script)),
-      ...(stopped !== undefined && { stopped }),
+      ...(stopMessage !== undefined && { stopMessage }),
       commands: isOpen ? commandsOf(script) : [],
       commandCount: isOpen ? script.commandCount : 0,
       printed,
-      dataErrors: data.errors,
+      setupErrors: data.errors,
     };
   }
 
   /** Goes to a step of the run, and returns the variables and data at that step. */
   goTo(step: number): StepState {
     if (this.#lastRun === undefined)
-      return { step: 0, variables: [], commandCount: 0, ...this.#keys(undefined) };
-    const { script, steps } = this.#lastRun;
-    const now = script.reply === undefined ? script.step : steps;
+      return { step: 0, variables: [], commandCount: 0, ...this.#listKeys(undefined) };
+    const { script, stepCount } = this.#lastRun;
+    const now = script.reply === undefined ? script.step : stepCount;
     if (step !== now) script.goTo(step);
     const { line } = script;
-    const functionName = script.functions[0]?.name;
+    const functionName = script.stackFrames[0]?.name;
     return {
-      step: line === undefined ? steps : script.step,
+      step: line === undefined ? stepCount : script.step,
       ...(line !== undefined && { line }),
       ...(functionName !== undefined && { functionName: toText(functionName as ByteString) }),
       variables: script
@@ -138,16 +138,16 @@ export class Workbench {
         .filter(({ text }) => !text.startsWith('"function@'))
         .map(({ name, text }) => ({ name, text: truncate(text) })),
       commandCount: script.commandCount,
-      ...this.#keys(script),
+      ...this.#listKeys(script),
     };
   }
 
   /** Goes to the next execution of a line, wrapping around to the first. */
-  seek(line: number): StepState {
-    const { script, steps = 0, isWhole = false } = this.#lastRun ?? {};
-    const wanted = script?.codeLineFrom(line);
+  seekLine(line: number): StepState {
+    const { script, stepCount = 0, isComplete = false } = this.#lastRun ?? {};
+    const wanted = script?.nextCodeLine(line);
     // Don't search in a script that didn't finish: it might loop forever without reaching the line.
-    if (script === undefined || wanted === undefined || !isWhole) return this.goTo(steps);
+    if (script === undefined || wanted === undefined || !isComplete) return this.goTo(stepCount);
     const { breakpoints } = script.navigator;
     breakpoints.set(wanted, undefined);
     script.move('on', 'forward');
@@ -156,23 +156,23 @@ export class Workbench {
       if (script.line !== wanted) script.move('on', 'forward');
     }
     breakpoints.clear();
-    return this.goTo(script.reply === undefined ? script.step : steps);
+    return this.goTo(script.reply === undefined ? script.step : stepCount);
   }
 
   /** Profiles the last run's script by repeating it on the same data. Returns undefined if that run didn't finish. */
-  time(input: Input): Timing | undefined {
-    if (this.#data === undefined || this.#lastRun?.isWhole !== true) return undefined;
-    const engine = this.#data.engine.fork();
+  profile(input: Input): Timing | undefined {
+    if (this.#initialData === undefined || this.#lastRun?.isComplete !== true) return undefined;
+    const engine = this.#initialData.engine.fork();
     const clock = new LineClock(() => this.#clock.monotonicMs());
     engine.core.scripts.make = () => createTimedRunner(engine.core, clock);
     const [call = [], ...loading] = requestsOf(input).toReversed();
-    const send = senderTo(engine);
+    const send = createSender(engine);
     for (const request of loading) send(request);
-    const data = new OriginalData(engine);
+    const data = new OriginalDataRestorer(engine);
     const startMs = this.#clock.monotonicMs();
     let [runs, isWarm, ms] = [0, false, 0];
     while (ms < PROFILE_MS) {
-      if (!isWarm && ms > PROFILE_MS * WARM_SHARE) {
+      if (!isWarm && ms > PROFILE_MS * WARM_UP_FRACTION) {
         isWarm = true;
         clock.reset();
       }
@@ -187,7 +187,7 @@ export class Workbench {
 
   /** Copies the data at the current step, for the console. */
   forkForConsole(): ConsoleData {
-    const data = this.#data as Data;
+    const data = this.#initialData as InitialData;
     const engine = data.engine.fork();
     const effects = this.#lastRun?.script.effects ?? [];
     engine.core.executor.background(() => void applyEffects(engine.core, effects));
@@ -196,50 +196,53 @@ export class Workbench {
       for (const key of writtenKeys(group, data)) written.add(key);
     });
     const startMs = engine.clock.nowMs();
-    return { engine, listKeys: () => consoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
+    return { engine, listKeys: () => listConsoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
   }
 
   /** Lists the keys, including the changes that the script has made up to the current step. */
-  #keys(script: ScriptDebugger | undefined): KeyList {
-    const data = this.#data as Data;
+  #listKeys(script: ScriptDebugger | undefined): KeyList {
+    const data = this.#initialData as InitialData;
     const written = writtenKeys(script?.effects ?? [], data);
-    return listKeys([...data.names, ...written], written, (name) => {
-      const before = known(data, name);
+    return listKeys([...data.keyNames, ...written], written, (name) => {
+      const before = readInitialKey(data, name);
       if (script === undefined || !written.has(name)) return [before, before];
-      return [before, readKey((...argv) => asReceived(script.read(argv as ByteString[])), name)];
+      return [
+        before,
+        readKey((...argv) => toResp2Reply(script.runReadOnlyCommand(argv as ByteString[])), name),
+      ];
     });
   }
 
   /** Returns the data for an input. It is rebuilt only if the setup commands, the server or the time have changed. */
-  #dataFor({ data, server, nowMs }: Input): Data {
-    const source = JSON.stringify([data, server, nowMs]);
-    if (this.#data?.source === source) return this.#data;
-    void this.#data?.engine.close();
+  #dataFor({ data, server, nowMs }: Input): InitialData {
+    const cacheKey = JSON.stringify([data, server, nowMs]);
+    if (this.#initialData?.cacheKey === cacheKey) return this.#initialData;
+    void this.#initialData?.engine.close();
     const engine = new Engine({
       clock: 'manual',
       startMs: nowMs,
       ...(server !== '' && { compat: server as CompatServer }),
     });
-    if (this.#dataset !== undefined) restore(engine, this.#dataset);
+    if (this.#dataset !== undefined) restoreDataset(engine, this.#dataset);
     const errors = runSetupCommands(engine, data);
-    const read = readerOf(engine);
-    const names = read('KEYS', '*') as readonly ByteString[];
-    this.#data = { source, engine, errors, read, names, known: new Map() };
-    return this.#data;
+    const read = createReader(engine);
+    const keyNames = read('KEYS', '*') as readonly ByteString[];
+    this.#initialData = { cacheKey, engine, errors, read, keyNames, snapshotsByKey: new Map() };
+    return this.#initialData;
   }
 }
 
 /** Reads from a copy of the engine, so that the reads don't show up in its statistics or in MONITOR. */
-function readerOf(engine: Engine): Read {
+function createReader(engine: Engine): ReadOnlyCaller {
   const { host } = new ScriptData(engine, { mode: { readonly: true } }, () => {});
-  return (...argv) => asReceived(host.call(argv as ByteString[], 2));
+  return (...argv) => toResp2Reply(host.call(argv as ByteString[], 2));
 }
 
 /** Lists up to {@link MAX_KEYS} keys by name. If there are more, written keys take priority. */
 function listKeys(
   all: readonly ByteString[],
   written: ReadonlySet<ByteString>,
-  versionsOf: (name: ByteString) => readonly [before: ReadKey | undefined, now: ReadKey | undefined],
+  versionsOf: (name: ByteString) => readonly [before: KeySnapshot | undefined, now: KeySnapshot | undefined],
 ): KeyList {
   const names = [...new Set(all)].sort();
   const chosen = pickChangedFirst(
@@ -249,25 +252,25 @@ function listKeys(
   const keys = chosen.flatMap(
     ({ name }): Key | [] => compareKey(truncate(toText(name)), ...versionsOf(name)) ?? [],
   );
-  return { keys, hiddenKeys: names.length - chosen.length };
+  return { keys, hiddenKeyCount: names.length - chosen.length };
 }
 
 /**
  * Lists the console's keys. TTLs are rounded up to whole seconds, and a key isn't marked as changed just because its
  * TTL has counted down.
  */
-function consoleKeys(
-  data: Data,
+function listConsoleKeys(
+  data: InitialData,
   engine: Engine,
   written: ReadonlySet<ByteString>,
   elapsedMs: number,
 ): KeyList {
-  const read = readerOf(engine);
-  const aged = (key: ReadKey | undefined, byMs: number): ReadKey | undefined =>
+  const read = createReader(engine);
+  const aged = (key: KeySnapshot | undefined, byMs: number): KeySnapshot | undefined =>
     key?.ttlMs === undefined ? key : { ...key, ttlMs: Math.ceil((key.ttlMs - byMs) / 1000) * 1000 };
-  const names = [...data.names, ...(read('KEYS', '*') as readonly ByteString[])];
+  const names = [...data.keyNames, ...(read('KEYS', '*') as readonly ByteString[])];
   return listKeys(names, written, (name) => [
-    aged(known(data, name), elapsedMs),
+    aged(readInitialKey(data, name), elapsedMs),
     aged(readKey(read, name), 0),
   ]);
 }
@@ -275,13 +278,13 @@ function consoleKeys(
 /**
  * Returns a function that runs commands as one client. Replies are ignored, because a failing script is profiled too.
  */
-function senderTo({ core }: Engine): (argv: readonly ByteString[]) => void {
+function createSender({ core }: Engine): (argv: readonly ByteString[]) => void {
   const session = core.clients.open(SYNCHRONOUS_PEER);
   session.terms = { maySuspend: false };
   return (argv) => void core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
 }
 
-function restore(engine: Engine, { keys, functions }: Dataset): void {
+function restoreDataset(engine: Engine, { keys, functions }: Dataset): void {
   const buffer = (text: string): Buffer => toBuffer(text as ByteString);
   engine.call('FUNCTION', 'RESTORE', buffer(functions));
   for (const { name, payload, ttlMs } of keys) engine.call('RESTORE', buffer(name), ttlMs, buffer(payload));
@@ -292,13 +295,13 @@ function runSetupCommands(engine: Engine, text: string): readonly string[] {
   const errors: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
-    const message = failureOf(engine, line);
+    const message = runSetupLine(engine, line);
     if (message !== undefined) errors.push(`line ${index + 1}: ${message}`);
   }
   return errors;
 }
 
-function failureOf(engine: Engine, line: string): string | undefined {
+function runSetupLine(engine: Engine, line: string): string | undefined {
   const [name, ...args] = splitArguments(fromText(line)) ?? [];
   if (name === undefined) return 'missing closing quote';
   try {
@@ -313,7 +316,11 @@ function failureOf(engine: Engine, line: string): string | undefined {
  * Opens the script in the debugger, paused before its first line. Returns an error if it can't start, such as a syntax
  * error.
  */
-function open(input: Input, engine: Engine, print: (text: string) => void): ScriptDebugger | ErrorReply {
+function openInDebugger(
+  input: Input,
+  engine: Engine,
+  print: (text: string) => void,
+): ScriptDebugger | ErrorReply {
   const source = fromText(input.script);
   const keys = splitArguments(fromText(input.keys));
   const args = splitArguments(fromText(input.args));
@@ -358,17 +365,20 @@ function commandsOf(script: ScriptDebugger): readonly Command[] {
  * Returns the keys that these effects write. A command without key arguments, such as FLUSHALL, counts as writing every
  * key.
  */
-function writtenKeys(effects: readonly Effect[], { engine, names }: Data): Set<ByteString> {
+function writtenKeys(effects: readonly Effect[], { engine, keyNames }: InitialData): Set<ByteString> {
   const written = new Set<ByteString>();
   for (const { argv } of effects) {
     const keys = keysWrittenBy(engine.core.commands, argv);
-    for (const key of keys === 'any' ? names : keys) written.add(key);
+    for (const key of keys === 'any' ? keyNames : keys) written.add(key);
   }
   return written;
 }
 
 /** Reads a key as it was before the script ran, and caches the result. */
-function known({ known: all, read }: Data, name: ByteString): ReadKey | undefined {
+function readInitialKey(
+  { snapshotsByKey: all, read }: InitialData,
+  name: ByteString,
+): KeySnapshot | undefined {
   if (!all.has(name)) all.set(name, readKey(read, name));
   return all.get(name);
 }
@@ -378,6 +388,6 @@ function truncate(text: string): string {
 }
 
 function formatTruncatedReply(reply: Reply): string {
-  const text = formatReply(asReceived(reply), { raw: false }).trimEnd();
+  const text = formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
   return text.length <= MAX_REPLY_LENGTH ? text : `${text.slice(0, MAX_REPLY_LENGTH)}…`;
 }

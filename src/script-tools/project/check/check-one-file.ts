@@ -19,7 +19,7 @@ export function checkOneFile(
 ): Pick<CheckResult, 'diagnostics' | 'failures'> {
   const files = isSourceFile(path) ? [path] : index().scriptsIncluding(path).slice(0, MAX_INCLUDING_SCRIPTS);
   const { diagnostics, failures } = checkFiles(
-    files.map((file) => ({ path: file, isNamed: false })),
+    files.map((file) => ({ path: file, isNamedExplicitly: false })),
     {
       linters,
       textOf,

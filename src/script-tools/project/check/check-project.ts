@@ -48,7 +48,7 @@ export interface LintProjectResult {
   readonly notices: readonly string[];
 }
 
-const OPTIONS = optionNames<LintProjectOptions>({
+const OPTION_NAMES = optionNames<LintProjectOptions>({
   target: true,
   globals: true,
   ignore: true,
@@ -81,7 +81,7 @@ export async function lintProject(
   options: LintProjectOptions = {},
 ): Promise<LintProjectResult> {
   if (!Array.isArray(paths)) throw new TypeError("lintProject takes an array of paths, such as ['src']");
-  checkOptions(options, OPTIONS, { what: 'lintProject' });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'lintProject' });
   const { language, contents = {}, ...settings } = options;
   if (language !== undefined && !Object.hasOwn(LANGUAGES, language))
     throw new TypeError(`unknown language '${language}'; use one of ${Object.keys(LANGUAGES).join(', ')}`);
@@ -91,7 +91,7 @@ export async function lintProject(
   const notices: string[] = [];
   const inMemory = paths
     .filter((path) => textOf(path) !== undefined)
-    .map((path) => ({ path, isNamed: true }));
+    .map((path) => ({ path, isNamedExplicitly: true }));
   const onDisk = await findScripts(
     paths.filter((path) => textOf(path) === undefined),
     'all',

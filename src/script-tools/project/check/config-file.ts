@@ -4,9 +4,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { checkOptions } from '../../../base/option-name.ts';
-import { reasonOf } from '../../../base/system-error.ts';
+import { describeSystemError } from '../../../base/system-error.ts';
 import { FUZZ_RULES } from '../../lint/comment.ts';
-import { type LintOptions, type ScriptLinter, scriptLinter } from '../../lint/lint.ts';
+import { createScriptLinter, type LintOptions, type ScriptLinter } from '../../lint/lint.ts';
 
 export const CONFIG_FILE_NAME = 'tidelock.lint.json';
 
@@ -18,7 +18,7 @@ interface Configuration extends Settings {
   readonly folders?: Readonly<Record<string, Settings>>;
 }
 
-const SETTINGS = ['target', 'rules', 'globals'];
+const SETTING_NAMES = ['target', 'rules', 'globals'];
 
 /** Provides the linter for each file of a project. Command-line options take precedence over the configuration file. */
 export class Linters {
@@ -36,14 +36,14 @@ export class Linters {
     const file = findConfigFile(resolve(directory));
     this.#cliOptions = cliOptions;
     this.#root = file === undefined ? '.' : dirname(file);
-    this.#configuration = file === undefined ? {} : read(file);
+    this.#configuration = file === undefined ? {} : readConfigFile(file);
     // Validate all settings now, so that a mistake is reported even if its directory contains no scripts.
     const { folders = {}, ...own } = this.#configuration;
     for (const settings of [own, ...Object.values(folders)]) {
       try {
         this.#linterWith(mergeSettings([settings], {}));
       } catch (error) {
-        throw new Error(`${file}: ${reasonOf(error)}`);
+        throw new Error(`${file}: ${describeSystemError(error)}`);
       }
     }
   }
@@ -61,12 +61,12 @@ export class Linters {
       );
   }
 
-  for(path: string): ScriptLinter {
+  linterFor(path: string): ScriptLinter {
     return this.#linterWith(this.#optionsFor(path));
   }
 
   /** Whether a rule of the linter or the fuzzer is turned off for a file. */
-  isOff(path: string, rule: string): boolean {
+  isRuleOff(path: string, rule: string): boolean {
     return Object.entries(this.#optionsFor(path).rules ?? {}).some(
       ([name, severity]) => name === rule && severity === 'off',
     );
@@ -84,7 +84,7 @@ export class Linters {
 
   #linterWith(options: LintOptions): ScriptLinter {
     const key = JSON.stringify(options);
-    const linter = this.#cache.get(key) ?? scriptLinter(withoutFuzzRules(options));
+    const linter = this.#cache.get(key) ?? createScriptLinter(withoutFuzzRules(options));
     this.#cache.set(key, linter);
     return linter;
   }
@@ -105,40 +105,40 @@ function findConfigFile(directory: string): string | undefined {
   return dirname(directory) === directory ? undefined : findConfigFile(dirname(directory));
 }
 
-function read(file: string): Configuration {
+function readConfigFile(file: string): Configuration {
   try {
     const configuration: Configuration = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
-    checkOptions(configuration, ['$schema', ...SETTINGS, 'folders'], { what: CONFIG_FILE_NAME });
+    checkOptions(configuration, ['$schema', ...SETTING_NAMES, 'folders'], { ownerName: CONFIG_FILE_NAME });
     checkTypes(configuration);
     for (const [directory, settings] of Object.entries(configuration.folders ?? {})) {
       if (directory.includes('*'))
         throw new Error(`${directory} is a glob pattern, but "folders" only accepts directories and files`);
-      checkOptions(settings, SETTINGS, { what: `the folder ${directory}` });
+      checkOptions(settings, SETTING_NAMES, { ownerName: `the folder ${directory}` });
       checkTypes(settings);
     }
     return configuration;
   } catch (error) {
-    throw new Error(`${file}: ${reasonOf(error)}`);
+    throw new Error(`${file}: ${describeSystemError(error)}`);
   }
 }
 
-const isText = (value: unknown): boolean => typeof value === 'string';
+const isString = (value: unknown): boolean => typeof value === 'string';
 const isObject = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const TYPES = [
-  ['target', isText, 'a string, such as "cluster,redis7.2"'],
+const SETTING_TYPE_CHECKS = [
+  ['target', isString, 'a string, such as "cluster,redis7.2"'],
   ['rules', isObject, 'an object, such as { "undeclared-key": "off" }'],
   [
     'globals',
-    (value: unknown) => Array.isArray(value) && value.every(isText),
+    (value: unknown) => Array.isArray(value) && value.every(isString),
     'an array of names, such as ["shared"]',
   ],
   ['folders', isObject, 'an object, such as { "src/queue": { "target": "valkey8" } }'],
 ] as const;
 
 function checkTypes(settings: Configuration): void {
-  for (const [name, isRight, wanted] of TYPES)
+  for (const [name, isRight, wanted] of SETTING_TYPE_CHECKS)
     if (name in settings && !isRight(settings[name])) throw new Error(`'${name}' must be ${wanted}`);
 }
 

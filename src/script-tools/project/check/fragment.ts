@@ -12,14 +12,14 @@ import type { LineAndColumn } from '../../lint/diagnostic/position.ts';
 import type { RuleName } from '../../lint/diagnostic/rule.ts';
 import { readDraftTokens } from '../../lint/editor/token.ts';
 import type { Diagnostic } from '../../lint/lint.ts';
-import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
-import { codeOnly } from '../../lint/syntax/code-only.ts';
+import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
+import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
 import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
 import { calledName, memberName } from '../../lint/syntax/variable-use.ts';
 
 /** Template syntax, as in ERB and Jinja. */
-const TEMPLATE = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
+const TEMPLATE_SYNTAX_PATTERN = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
 /**
  * A Python `format` field in a position where it can't be a Lua table: `if {condition} redis`, `math.{name}`, a
  * command's argument, or alone on a line.
@@ -32,7 +32,7 @@ const PYTHON_FORMAT_FIELD =
  */
 const NAMED_PLACEHOLDER = /\b_:[a-z][\w-]*(?![\w-]|\s*[({'"])|\{\d+(?:\[\w+\]|\.[a-z_]\w*)+\}|\{\w+![rsa]\}/i;
 /** The first token of a placeholder such as `%s` or `@key`. */
-const PLACEHOLDER = /^[%@$?{]/;
+const PLACEHOLDER_START_PATTERN = /^[%@$?{]/;
 /**
  * Characters that aren't valid in Lua. A syntax error at one of them indicates a template, even if the application
  * appears to run the string unchanged.
@@ -42,15 +42,15 @@ const NON_LUA_CHARACTER = /^[@$]/;
  * The number of undeclared names at which we stop assuming typos, and assume that the application prepends code that
  * declares them.
  */
-const MIN_FRAGMENT_NAMES = 3;
+const MIN_UNDECLARED_FOR_FRAGMENT = 3;
 /** Setup calls that are allowed in a header (Lua that otherwise only contains declarations). */
 const SETUP_CALLS =
   /^(?:table\.\w+|setmetatable|(?:redis|server)\.(?:replicate_commands|setresp)|cjson\.\w+)$/;
 
 /** A comment in the application's source: a block that starts a line, or the rest of a line after `//` or `# `. */
-const COMMENT = /^[ \t]*\/\*[\s\S]*?\*\/|(?<!\S)(?:\/\/|# ).*/gm;
+const SOURCE_COMMENT_PATTERN = /^[ \t]*\/\*[\s\S]*?\*\/|(?<!\S)(?:\/\/|# ).*/gm;
 
-const CALLS_COMMAND = /^(?:redis|server)\.p?call$/;
+const REDIS_CALL_PATTERN = /^(?:redis|server)\.p?call$/;
 
 /** The rules about names that another fragment may declare. */
 const UNDECLARED_NAME_RULES: ReadonlySet<RuleName> = new Set([
@@ -76,7 +76,7 @@ export function notChecked({ line, column }: LineAndColumn, message: string): Di
  */
 export function declaredByHeader(text: string): readonly string[] {
   const { block } = parseDraft(readDraftTokens(text));
-  return doesWork(block, block) ? [] : block.statements.flatMap(declaredBy);
+  return hasSideEffects(block, block) ? [] : block.statements.flatMap(declaredBy);
 }
 
 /** Returns the top-level names that other code could use. The locals of a module are private, except the one it returns. */
@@ -97,18 +97,18 @@ export function isProvidedByHeader(text: string, name: string): boolean {
   return text.includes(name) && declaredByHeader(text).length > 0 && declaredAtTop(text).includes(name);
 }
 
-function doesWork({ statements }: Block, top: Block): boolean {
+function hasSideEffects({ statements }: Block, top: Block): boolean {
   return statements.some((statement) => {
     if (statement.kind === 'call') return !SETUP_CALLS.test(calledName(statement.call) ?? '');
     if (statement.kind === 'assignment')
-      return statement.values.some((value) => CALLS_COMMAND.test(calledName(value) ?? ''));
+      return statement.values.some((value) => REDIS_CALL_PATTERN.test(calledName(value) ?? ''));
     if (statement.kind === 'if')
       return (
-        statement.clauses.some(({ block }) => doesWork(block, top)) ||
-        doesWork(statement.otherwise ?? { statements: [] }, top)
+        statement.clauses.some(({ block }) => hasSideEffects(block, top)) ||
+        hasSideEffects(statement.elseBlock ?? { statements: [] }, top)
       );
     if (statement.kind === 'return') return !isModule(statement.values[0], top);
-    return 'block' in statement && doesWork(statement.block, top);
+    return 'block' in statement && hasSideEffects(statement.block, top);
   });
 }
 
@@ -118,14 +118,14 @@ function doesWork({ statements }: Block, top: Block): boolean {
  */
 function isModule(value: Expression | undefined, { statements }: Block): boolean {
   const variable = value?.kind === 'name' ? value.variable : undefined;
-  if (variable?.initial?.kind !== 'table') return false;
+  if (variable?.initializer?.kind !== 'table') return false;
   const addsFunction = (statement: Statement): boolean => {
     const [target] =
       statement.kind === 'assignment' && statement.values[0]?.kind === 'function' ? statement.targets : [];
     return target?.kind === 'index' && target.object.kind === 'name' && target.object.variable === variable;
   };
   return (
-    variable.initial.items.some((item) => item.value.kind === 'function') || statements.some(addsFunction)
+    variable.initializer.items.some((item) => item.value.kind === 'function') || statements.some(addsFunction)
   );
 }
 
@@ -144,7 +144,7 @@ function declaredBy(statement: Statement): readonly string[] {
  * - `run`: a file that is passed to a function that runs scripts
  * - `file`: any other file
  */
-export type Usage = 'whole' | 'joined' | 'unknown' | 'run' | 'file';
+export type LuaUsage = 'whole' | 'joined' | 'unknown' | 'run' | 'file';
 
 export interface LuaText {
   readonly file: string;
@@ -155,7 +155,7 @@ export interface ProjectFacts {
   /** All the project's Lua strings and files. */
   readonly texts: readonly LuaText[];
   /** The texts that may be prepended to any script, because nothing shows how the project uses them. */
-  readonly loose: readonly LuaText[];
+  readonly prependableTexts: readonly LuaText[];
   /** The application's source files, which may contain code that generates Lua functions. */
   readonly sources: readonly string[];
   /** Whether a header outside `texts` declares a name. */
@@ -163,12 +163,12 @@ export interface ProjectFacts {
   /** Whether the project contains code that could change this Lua file before Redis gets it. */
   hasLoader(file: string): boolean;
   /** Whether code in `other` may be joined to the Lua in `file`. */
-  mayServe(other: string, file: string): boolean;
+  mayBeJoinedTo(other: string, file: string): boolean;
 }
 
-export class Fragments {
+export class FragmentAnalyzer {
   readonly #project: ProjectFacts;
-  readonly #declared = new Map<string, readonly string[]>();
+  readonly #declaredNamesByText = new Map<string, readonly string[]>();
 
   constructor(project: ProjectFacts) {
     this.#project = project;
@@ -178,12 +178,12 @@ export class Fragments {
   checkTemplate(
     text: string,
     found: readonly Diagnostic[],
-    usage: Usage,
+    usage: LuaUsage,
     file: string,
   ): Diagnostic | undefined {
     const placeholder = findPlaceholder(text, found, usage);
     return placeholder !== undefined && this.#mayBeChanged(usage, file)
-      ? notChecked(placeholder, NOT_CHECKED_BECAUSE.template())
+      ? notChecked(placeholder, NOT_CHECKED_MESSAGES.template())
       : undefined;
   }
 
@@ -191,7 +191,12 @@ export class Fragments {
    * Removes the diagnostics that only arise because `text` is a fragment or a template rather than a complete script.
    * Where code can't be checked, it adds a `not-checked` diagnostic instead.
    */
-  revise(text: string, found: readonly Diagnostic[], usage: Usage, file: string): readonly Diagnostic[] {
+  filterDiagnostics(
+    text: string,
+    found: readonly Diagnostic[],
+    usage: LuaUsage,
+    file: string,
+  ): readonly Diagnostic[] {
     const template = this.checkTemplate(text, found, usage, file);
     if (template !== undefined) return [template];
     if (usage === 'whole') return found;
@@ -209,7 +214,9 @@ export class Fragments {
       return found.filter((each) => !this.#mayBeUsedElsewhere(each, text));
     const rest = found.filter((each) => !foreign.includes(each) && !UNUSED_RULES.has(each.rule));
     const names = [...new Set(foreign.map(({ name }) => name ?? ''))];
-    return first === undefined ? rest : [notChecked(first, NOT_CHECKED_BECAUSE.foreignNames(names)), ...rest];
+    return first === undefined
+      ? rest
+      : [notChecked(first, NOT_CHECKED_MESSAGES.foreignNames(names)), ...rest];
   }
 
   /**
@@ -218,20 +225,22 @@ export class Fragments {
    */
   #mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
     if (rule === 'unused-local') return this.#declaredBy(text).includes(name);
-    return rule === 'unused-position' && !/\breturn\b/.test(codeOnly(text));
+    return rule === 'unused-position' && !/\breturn\b/.test(blankCommentsAndStrings(text));
   }
 
   /** Returns the diagnostics about names that other code probably declares. */
   #findDeclaredElsewhere(
     { file, text }: LuaText,
     missing: readonly Diagnostic[],
-    usage: Usage,
+    usage: LuaUsage,
   ): readonly Diagnostic[] {
     if (missing.length === 0 || !this.#mayBeChanged(usage, file)) return [];
     const mayServe = (other: LuaText, name: string): boolean =>
-      other.text !== text && other.text.includes(name) && this.#project.mayServe(other.file, file);
+      other.text !== text && other.text.includes(name) && this.#project.mayBeJoinedTo(other.file, file);
     const isProvided = ({ name = '' }: Diagnostic): boolean =>
-      this.#project.loose.some((other) => mayServe(other, name) && isProvidedByHeader(other.text, name)) ||
+      this.#project.prependableTexts.some(
+        (other) => mayServe(other, name) && isProvidedByHeader(other.text, name),
+      ) ||
       this.#project.isDeclaredByOtherHeader(name) ||
       this.#isGenerated(name, text);
     const unexplained = missing.filter((each) => each.rule !== 'unknown-function' && !isProvided(each));
@@ -239,7 +248,7 @@ export class Fragments {
       ({ rule, isKnownMistake, fix }) => rule === 'unknown-global' && !isKnownMistake && fix === undefined,
     );
     const isHeader = this.#declaredBy(text).length > 0;
-    const hasManyNames = new Set(read.map(({ name }) => name)).size >= MIN_FRAGMENT_NAMES;
+    const hasManyNames = new Set(read.map(({ name }) => name)).size >= MIN_UNDECLARED_FOR_FRAGMENT;
     const isOpen = usage === 'joined' || isHeader || hasManyNames;
     const isFragment = isOpen || missing.some(isProvided);
     // A fragment may be joined with any other script, not just with a header.
@@ -253,13 +262,13 @@ export class Fragments {
   }
 
   /** Whether code that we can't follow may add to the Lua, or fill in its placeholders. */
-  #mayBeChanged(usage: Usage, file: string): boolean {
+  #mayBeChanged(usage: LuaUsage, file: string): boolean {
     return usage === 'file' ? this.#project.hasLoader(file) : usage !== 'run';
   }
 
   #declaredBy(text: string): readonly string[] {
-    const names = this.#declared.get(text) ?? declaredByHeader(text);
-    this.#declared.set(text, names);
+    const names = this.#declaredNamesByText.get(text) ?? declaredByHeader(text);
+    this.#declaredNamesByText.set(text, names);
     return names;
   }
 
@@ -272,20 +281,26 @@ export class Fragments {
     // Don't count calls of the function, because the source file that embeds the Lua always contains those.
     const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
     return this.#project.sources.some(
-      (source) => source.includes(name) && named.test(source.replace(COMMENT, '')),
+      (source) => source.includes(name) && named.test(source.replace(SOURCE_COMMENT_PATTERN, '')),
     );
   }
 }
 
 /** If the text is a template, returns the diagnostic that its placeholder caused. */
-function findPlaceholder(text: string, found: readonly Diagnostic[], usage: Usage): Diagnostic | undefined {
+function findPlaceholder(
+  text: string,
+  found: readonly Diagnostic[],
+  usage: LuaUsage,
+): Diagnostic | undefined {
   const fault = found.find(({ isFatal }) => isFatal);
   if (usage === 'whole') return NON_LUA_CHARACTER.test(fault?.name ?? '') ? fault : undefined;
   const first = fault ?? found.find(({ rule }) => rule === 'unknown-global');
   if (first === undefined) return undefined;
-  const code = codeOnly(text);
+  const code = blankCommentsAndStrings(text);
   const isBroken =
     fault !== undefined &&
-    (TEMPLATE.test(code) || NAMED_PLACEHOLDER.test(code) || PLACEHOLDER.test(fault.name ?? ''));
+    (TEMPLATE_SYNTAX_PATTERN.test(code) ||
+      NAMED_PLACEHOLDER.test(code) ||
+      PLACEHOLDER_START_PATTERN.test(fault.name ?? ''));
   return isBroken || PYTHON_FORMAT_FIELD.test(code) ? first : undefined;
 }

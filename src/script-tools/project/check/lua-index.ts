@@ -3,18 +3,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { includedFiles } from '../../../embedded/scripting/include/expand.ts';
 import { findFiles } from '../file/find-files.ts';
-import { readAsText, type TextOf } from '../file/read-text.ts';
+import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
 import { isProvidedByHeader } from './fragment.ts';
 
 export class LuaIndex {
   readonly #files = new Map<string, { readonly includes: readonly string[]; readonly text: string }>();
 
   /** Reads the files that match `patterns`. Their paths start with `directory`, and have forward slashes. */
-  constructor(directory: string, patterns: readonly string[], textOf?: TextOf) {
+  constructor(directory: string, patterns: readonly string[], textOf?: EditorTextLookup) {
     for (const name of findFiles(patterns, { root: directory })) {
       const path = join(directory, name).replaceAll('\\', '/');
       try {
-        const text = textOf?.(path) ?? readAsText(readFileSync(path));
+        const text = textOf?.(path) ?? decodeToString(readFileSync(path));
         this.#files.set(path, { includes: includedFiles(path, text), text });
       } catch {
         // The file was just deleted, or we may not read it. That is reported if the file itself is linted.

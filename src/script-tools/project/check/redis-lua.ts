@@ -1,6 +1,6 @@
 /** Distinguishes Redis scripts from Lua for other hosts, such as nginx or Neovim. */
 import { readDraftTokens } from '../../lint/editor/token.ts';
-import { codeOnly } from '../../lint/syntax/code-only.ts';
+import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
 
 /**
@@ -12,15 +12,15 @@ const REDIS_SCRIPT_SIGNS =
  * Matches `redis.call` and `redis.pcall` (or `server.…`), whether the function is called directly or assigned to a
  * variable.
  */
-export const CALLS_COMMANDS = /\b(?:redis|server)\s*\.\s*p?call\b/;
-const REQUIRE = /\brequire\s*\(?\s*['"[]/;
+export const REDIS_CALL_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b/;
+const REQUIRE_PATTERN = /\brequire\s*\(?\s*['"[]/;
 /** Matches a `require` of a library that Redis has built in. */
-const NEEDLESS_REQUIRE = /^local\s+\w+\s*=\s*require\s*\(?\s*['"](?:cjson|cmsgpack|struct|bit)['"]/gm;
+const BUILTIN_REQUIRE_PATTERN = /^local\s+\w+\s*=\s*require\s*\(?\s*['"](?:cjson|cmsgpack|struct|bit)['"]/gm;
 /** Matches a module that is loaded into a local variable, and captures the last segment of its name. */
 const LOCAL_REQUIRE =
   /^[ \t]*local\s+\w+\s*=\s*require\s*\(?\s*['"](?:[^'"\n]*?[./])??([\w-]+)(?:\.lua)?['"]/gm;
 /** Matches code that provides the globals of a script itself, as a test with a mock does. */
-const DEFINES_GLOBALS = /\b(?:redis|server|KEYS|ARGV)(?:\.\w+|\[\w+\])?\s*=(?!=)/;
+const GLOBAL_DEFINITION_PATTERN = /\b(?:redis|server|KEYS|ARGV)(?:\.\w+|\[\w+\])?\s*=(?!=)/;
 /**
  * Matches the APIs of nginx and Kong. Lua for these servers often has a Redis client called `redis`, and so looks like
  * a script.
@@ -29,15 +29,15 @@ const WEB_SERVER_API = /\b(ngx|kong)\s*\.\s*\w/;
 /** The globals of other Lua hosts. A Redis script may also use these names for its own variables. */
 const OTHER_HOST_GLOBALS = /\b(?:vim|love|box)(?=\s*\.\s*\w)/g;
 /** Matches notes files that contain `redis-cli` or `EVAL` command lines. */
-const COMMAND_LINE_NOTES = /^[ \t]*(redis-cli|eval)\s+["'\w-]/im;
+const REDIS_CLI_LINE_PATTERN = /^[ \t]*(redis-cli|eval)\s+["'\w-]/im;
 /**
  * Matches definition files for lua-language-server, such as those that `tidelock definitions` writes. They are never
  * run.
  */
-export const DEFINITIONS = /^---\s*@meta\b/;
+export const META_FILE_PATTERN = /^---\s*@meta\b/;
 
 export function isRedisScript(text: string): boolean {
-  return REDIS_SCRIPT_SIGNS.test(text) && !DEFINITIONS.test(text) && findOtherHost(text) === undefined;
+  return REDIS_SCRIPT_SIGNS.test(text) && !META_FILE_PATTERN.test(text) && findOtherHost(text) === undefined;
 }
 
 /**
@@ -46,21 +46,21 @@ export function isRedisScript(text: string): boolean {
  */
 export function findOtherHost(text: string): string | undefined {
   if (
-    ![REQUIRE, WEB_SERVER_API, OTHER_HOST_GLOBALS, COMMAND_LINE_NOTES].some(
+    ![REQUIRE_PATTERN, WEB_SERVER_API, OTHER_HOST_GLOBALS, REDIS_CLI_LINE_PATTERN].some(
       (pattern) => text.search(pattern) >= 0,
     )
   )
     return undefined;
-  const code = codeOnly(text);
-  if (!COMMAND_LINE_NOTES.test(code) && isOnlyForRedis(code, text)) return undefined;
+  const code = blankCommentsAndStrings(text);
+  if (!REDIS_CLI_LINE_PATTERN.test(code) && isOnlyForRedis(code, text)) return undefined;
   const word =
     WEB_SERVER_API.exec(code)?.[1] ??
-    COMMAND_LINE_NOTES.exec(code)?.[1] ??
-    (REQUIRE.test(code) ? 'require' : undefined);
+    REDIS_CLI_LINE_PATTERN.exec(code)?.[1] ??
+    (REQUIRE_PATTERN.test(code) ? 'require' : undefined);
   const hosts = code.match(OTHER_HOST_GLOBALS) ?? [];
   if (word !== undefined || hosts.length === 0) return word;
-  const { names } = parseDraft(readDraftTokens(text));
-  return hosts.find((host) => !names.some(({ variable }) => variable.name === host));
+  const { occurrences } = parseDraft(readDraftTokens(text));
+  return hosts.find((host) => !occurrences.some(({ variable }) => variable.name === host));
 }
 
 /**
@@ -68,17 +68,21 @@ export function findOtherHost(text: string): string | undefined {
  * can run such code, so a name such as `ngx` in it is a mistake.
  */
 function isOnlyForRedis(code: string, text: string): boolean {
-  if (!CALLS_COMMANDS.test(code) || !/\b(?:KEYS|ARGV)\s*\[/.test(code) || DEFINES_GLOBALS.test(code))
+  if (
+    !REDIS_CALL_PATTERN.test(code) ||
+    !/\b(?:KEYS|ARGV)\s*\[/.test(code) ||
+    GLOBAL_DEFINITION_PATTERN.test(code)
+  )
     return false;
-  return !REQUIRE.test(codeOnly(text.replace(NEEDLESS_REQUIRE, '')));
+  return !REQUIRE_PATTERN.test(blankCommentsAndStrings(text.replace(BUILTIN_REQUIRE_PATTERN, '')));
 }
 
 /** Returns the modules that the code requires, if it would be a Redis script without them, and otherwise undefined. */
-export function requiredByScript(text: string): readonly string[] | undefined {
-  const code = codeOnly(text);
-  if (!CALLS_COMMANDS.test(code) || DEFINES_GLOBALS.test(code)) return undefined;
-  if (findOtherHost(text.replace(NEEDLESS_REQUIRE, '')) === undefined) return [];
+export function findRequiredModules(text: string): readonly string[] | undefined {
+  const code = blankCommentsAndStrings(text);
+  if (!REDIS_CALL_PATTERN.test(code) || GLOBAL_DEFINITION_PATTERN.test(code)) return undefined;
+  if (findOtherHost(text.replace(BUILTIN_REQUIRE_PATTERN, '')) === undefined) return [];
   const rest = text.replace(LOCAL_REQUIRE, '');
-  if (!isOnlyForRedis(codeOnly(rest), rest)) return undefined;
+  if (!isOnlyForRedis(blankCommentsAndStrings(rest), rest)) return undefined;
   return [...text.matchAll(LOCAL_REQUIRE)].map(({ 1: name = '' }) => name);
 }

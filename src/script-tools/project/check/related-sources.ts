@@ -1,10 +1,10 @@
 /** Finds the source files that may use the files being linted, so that the others needn't be parsed. */
 import { basename, resolve } from 'node:path';
 import { SourceModule, SourceModules } from '../embedded/source-file.ts';
-import type { TextOf } from '../file/read-text.ts';
+import type { EditorTextLookup } from '../file/read-text.ts';
 import { escapeName } from './surroundings.ts';
 
-const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
+const IMPORT_PATTERN = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
 
 /**
  * Returns the sources that are among `paths` or name a Lua file among them, those that import such a source, directly or
@@ -13,7 +13,7 @@ const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
 export function findRelatedSources(
   paths: readonly string[],
   sources: ReadonlyMap<string, string>,
-  textOf: TextOf | undefined,
+  textOf: EditorTextLookup | undefined,
 ): ReadonlyMap<string, string> {
   const wanted = new Set(paths.map((path) => resolve(path)));
   if ([...sources.keys()].every((path) => wanted.has(resolve(path)))) return sources;
@@ -38,13 +38,13 @@ export function findRelatedSources(
 /** Maps the absolute path of each source file to those of the files that import it. */
 function findImporters(
   sources: ReadonlyMap<string, string>,
-  textOf: TextOf | undefined,
+  textOf: EditorTextLookup | undefined,
 ): ReadonlyMap<string, ReadonlySet<string>> {
   const programs = new SourceModules('.', textOf);
   const importers = new Map<string, Set<string>>();
   for (const { file } of [...sources].map(([path, text]) => programs.add(path, text)))
-    for (const { 1: specifier = '' } of file.source.matchAll(IMPORT)) {
-      const imported = programs.imported(file, specifier);
+    for (const { 1: specifier = '' } of file.source.matchAll(IMPORT_PATTERN)) {
+      const imported = programs.resolveImport(file, specifier);
       if (!(imported instanceof SourceModule)) continue;
       const path = resolve(imported.file.path);
       importers.set(path, (importers.get(path) ?? new Set()).add(resolve(file.path)));

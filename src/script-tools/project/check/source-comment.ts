@@ -9,16 +9,16 @@ import { LineIndex } from '../../lint/diagnostic/position.ts';
 import type { RuleName } from '../../lint/diagnostic/rule.ts';
 import { textOf } from '../embedded/declaration.ts';
 import type { SourceModule } from '../embedded/source-file.ts';
-import { type ConstantPiece, findLastAtOrBefore } from '../embedded/text.ts';
+import { type ConstantFragment, findLastAtOrBefore } from '../embedded/text.ts';
 
 export class SourceComments {
   readonly #directives: Directives;
-  readonly #program: SourceModule;
+  readonly #sourceModule: SourceModule;
 
   constructor(program: SourceModule) {
     const { source } = program.file;
-    this.#program = program;
-    const remarks = source.includes('tidelock:') ? gapsIn(program) : [];
+    this.#sourceModule = program;
+    const remarks = source.includes('tidelock:') ? findDirectiveComments(program) : [];
     this.#directives = readDirectives(remarks, new LineIndex(bytes(source)));
   }
 
@@ -32,18 +32,20 @@ export class SourceComments {
   }
 
   /** Whether a rule is silenced on this line, or for the whole string that contains this piece of the script. */
-  isIgnored(rule: RuleName, line: number, piece: ConstantPiece): boolean {
+  isIgnored(rule: RuleName, line: number, piece: ConstantFragment): boolean {
     const lines = [line, ...this.#startLinesOf(piece), ...this.#expressionStartLine(piece)];
     return lines.some((each) => this.#directives.isIgnored(rule, each));
   }
 
   /** Returns the line where a string starts, and also the previous line if that ends with `=` or an opening bracket. */
-  #startLinesOf(piece: ConstantPiece): readonly number[] {
-    const { file } = this.#program;
+  #startLinesOf(piece: ConstantFragment): readonly number[] {
+    const { file } = this.#sourceModule;
     const start = piece.start - 1;
-    const before = INTRODUCES_STRING.exec(file.source.slice(Math.max(0, start - LOOKBEHIND_LENGTH), start));
+    const before = STRING_INTRODUCER_PATTERN.exec(
+      file.source.slice(Math.max(0, start - LOOKBEHIND_LENGTH), start),
+    );
     const lines = before === null ? [start] : [start, start - before[0].length];
-    return lines.map((offset) => file.placeOf(Math.max(0, offset)).line);
+    return lines.map((offset) => file.positionOf(Math.max(0, offset)).line);
   }
 
   /**
@@ -51,8 +53,8 @@ export class SourceComments {
    * empty if the `tidelock:` comment on that line comes after the first string, because the comment then only applies
    * to that string.
    */
-  #expressionStartLine(piece: ConstantPiece): readonly number[] {
-    const { file, tokens } = this.#program;
+  #expressionStartLine(piece: ConstantFragment): readonly number[] {
+    const { file, tokens } = this.#sourceModule;
     let first = findLastAtOrBefore(tokens, piece.start, ({ start }) => start);
     let isList = false;
     for (; SEPARATORS.test(textOf(tokens[first - 1]) ?? '') && tokens[first - 2]?.kind !== 'mark'; first -= 2)
@@ -60,7 +62,7 @@ export class SourceComments {
     const [opening, string] = [tokens[first - 1], tokens[first]];
     if (opening === undefined || string === undefined) return [];
     if (!(isList ? /^\[$/ : /^[=([:]$/).test(textOf(opening) ?? '')) return [];
-    const { line } = file.placeOf(opening.start);
+    const { line } = file.positionOf(opening.start);
     const rest = file.source.slice(string.start, file.offsetOf({ line: line + 1, column: 1 }));
     return rest.includes('tidelock:') ? [] : [line];
   }
@@ -71,14 +73,14 @@ export class SourceComments {
  * with a string doesn't match, because it is the previous array element and a comment there only applies to that
  * element.
  */
-const INTRODUCES_STRING = /(?:[=([{:]|(?<!\n[ \t]*['"`].*),)[ \t]*(?:\/\/.*|\/\*.*\*\/)?\r?\n\s*$/;
+const STRING_INTRODUCER_PATTERN = /(?:[=([{:]|(?<!\n[ \t]*['"`].*),)[ \t]*(?:\/\/.*|\/\*.*\*\/)?\r?\n\s*$/;
 /** The tokens that can separate the strings of one script. */
 const SEPARATORS = /^[+,]$/;
 /** How many characters to look back from a string for the line that introduces it. */
 const LOOKBEHIND_LENGTH = 200;
 
 /** Returns the gaps between tokens (whitespace and comments) that contain `tidelock:`. */
-function gapsIn({
+function findDirectiveComments({
   file,
   tokens,
 }: SourceModule): readonly { readonly text: string; readonly start: number }[] {

@@ -5,15 +5,15 @@
 import { fromText, LINE_BREAK } from '../../../base/bytes.ts';
 import type { LineAndColumn } from '../../lint/diagnostic/position.ts';
 import type { Diagnostic, ScriptLinter } from '../../lint/lint.ts';
-import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
+import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { PLACEHOLDER_NAME, placeholderCode } from '../../lint/syntax/placeholder.ts';
 import { type AssembledScript, assemble } from '../embedded/assembled.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
 import type { SourceModules } from '../embedded/source-file.ts';
-import type { DynamicPiece, Piece, SourceFile } from '../embedded/text.ts';
+import type { DynamicFragment, Fragment, SourceFile } from '../embedded/text.ts';
 import { type FileDiagnostic, toFileDiagnostic } from './file-diagnostic.ts';
-import { type Fragments, notChecked } from './fragment.ts';
+import { type FragmentAnalyzer, notChecked } from './fragment.ts';
 import { SourceComments } from './source-comment.ts';
 
 export interface SourceDiagnostics {
@@ -25,22 +25,22 @@ export interface SourceDiagnostics {
 /** A diagnostic, and the string or file that it points into. */
 interface LocatedDiagnostic {
   readonly diagnostic: FileDiagnostic;
-  readonly piece: Piece;
+  readonly fragment: Fragment;
 }
 
 export class SourceLinter {
   readonly #linterOf: (path: string) => ScriptLinter;
-  readonly #programs: SourceModules;
-  readonly #fragments: Fragments;
+  readonly #sourceModules: SourceModules;
+  readonly #fragments: FragmentAnalyzer;
   readonly #comments = new Map<string, SourceComments | undefined>();
 
   constructor(
     linterOf: (path: string) => ScriptLinter,
-    { programs, fragments }: { readonly programs: SourceModules; readonly fragments: Fragments },
+    { programs, fragments }: { readonly programs: SourceModules; readonly fragments: FragmentAnalyzer },
   ) {
     this.#linterOf = linterOf;
     this.#fragments = fragments;
-    this.#programs = programs;
+    this.#sourceModules = programs;
   }
 
   lint(scripts: readonly EmbeddedScript[]): SourceDiagnostics {
@@ -56,9 +56,9 @@ export class SourceLinter {
 
   /** Reports ignore comments that name an unknown rule. */
   #checkIgnoreComments(path: string): readonly FileDiagnostic[] {
-    const file = this.#programs.at(path)?.file;
+    const file = this.#sourceModules.get(path)?.file;
     return (this.#commentsOf(path)?.unknown ?? []).map(({ at, name }) => ({
-      ...(file as SourceFile).placeOf(at),
+      ...(file as SourceFile).positionOf(at),
       severity: 'error',
       rule: 'syntax',
       message: describeUnknownRule(name),
@@ -66,23 +66,26 @@ export class SourceLinter {
   }
 
   #lintScript(script: EmbeddedScript, checkedFiles: Set<string>): readonly LocatedDiagnostic[] {
-    const assembled = assemble(script.pieces, placeholderCode);
-    const lines = new Lines(assembled.text);
+    const assembled = assemble(script.fragments, placeholderCode);
+    const lines = new LuaLineIndex(assembled.text);
     const isShown = (diagnostic: Diagnostic): boolean =>
       !this.#isSilenced(diagnostic, script, { assembled, lines });
     const revise = (all: readonly Diagnostic[]): readonly Diagnostic[] => {
       const fault = all.find(({ isFatal }) => isFatal);
-      if (fault === undefined) for (const { file } of script.pieces) checkedFiles.add(file.path);
+      if (fault === undefined) for (const { file } of script.fragments) checkedFiles.add(file.path);
       // A string that doesn't compile and isn't clearly Lua may just be prose that mentions `redis.call`.
-      else if (!script.isCertain) return [];
-      const cause = fault && findUnknownBefore(assembled, lines.offsetOf(fault));
+      else if (!script.isCertainlyLua) return [];
+      const cause = fault && findDynamicFragmentBefore(assembled, lines.offsetOf(fault));
       if (cause !== undefined)
         return [
-          notChecked(lines.placeOf(cause.at), NOT_CHECKED_BECAUSE.runtimeValue(cause.piece.expression)),
+          notChecked(lines.positionOf(cause.at), NOT_CHECKED_MESSAGES.runtimeValue(cause.piece.expression)),
         ].filter(isShown);
       const hasUnknownLines = fault === undefined && assembled.text.includes(`${PLACEHOLDER_NAME}()`);
-      const usage = hasUnknownLines || script.isAppended ? 'joined' : script.isRun ? 'whole' : 'unknown';
-      return this.#fragments.revise(assembled.text, all.filter(isShown), usage, script.file).filter(isShown);
+      const usage =
+        hasUnknownLines || script.isAppended ? 'joined' : script.isSentToRedis ? 'whole' : 'unknown';
+      return this.#fragments
+        .filterDiagnostics(assembled.text, all.filter(isShown), usage, script.file)
+        .filter(isShown);
     };
     const globals = this.#commentsOf(script.file)?.globals ?? [];
     return this.#linterOf(script.file)(fromText(assembled.text), {
@@ -91,18 +94,22 @@ export class SourceLinter {
       revise,
     }).map((each) => ({
       diagnostic: toFileDiagnostic(withSafeFix(each, { assembled, lines }), (place) =>
-        assembled.placeOf(lines.offsetOf(place)),
+        assembled.positionOf(lines.offsetOf(place)),
       ),
-      piece: assembled.pieceAt(lines.offsetOf(each)),
+      fragment: assembled.fragmentAt(lines.offsetOf(each)),
     }));
   }
 
   /** Whether a comment of the source file silences a diagnostic. */
-  #isSilenced(diagnostic: Diagnostic, { pieces }: EmbeddedScript, { assembled, lines }: Text): boolean {
+  #isSilenced(
+    diagnostic: Diagnostic,
+    { fragments }: EmbeddedScript,
+    { assembled, lines }: IndexedScript,
+  ): boolean {
     const at = lines.offsetOf(diagnostic);
-    const own = assembled.pieceAt(at);
-    const piece = own.kind === 'known' ? own : pieces.find((each) => each.kind === 'known');
-    const { file, line } = assembled.placeOf(at);
+    const own = assembled.fragmentAt(at);
+    const piece = own.kind === 'known' ? own : fragments.find((each) => each.kind === 'known');
+    const { file, line } = assembled.positionOf(at);
     return (
       piece?.kind === 'known' && this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, piece) === true
     );
@@ -110,23 +117,23 @@ export class SourceLinter {
 
   #commentsOf(path: string): SourceComments | undefined {
     if (!this.#comments.has(path)) {
-      const program = this.#programs.at(path);
+      const program = this.#sourceModules.get(path);
       this.#comments.set(path, program && new SourceComments(program));
     }
     return this.#comments.get(path);
   }
 }
 
-interface Text {
+interface IndexedScript {
   readonly assembled: AssembledScript;
-  readonly lines: Lines;
+  readonly lines: LuaLineIndex;
 }
 
 /** Drops a quick fix whose edit would span more than one string literal. */
-function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: Text): Diagnostic {
+function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: IndexedScript): Diagnostic {
   const isInOnePiece = diagnostic.fix?.edits.every(({ start, end }) => {
-    const piece = assembled.pieceAt(lines.offsetOf(start));
-    return piece.kind === 'known' && piece === assembled.pieceAt(lines.offsetOf(end));
+    const piece = assembled.fragmentAt(lines.offsetOf(start));
+    return piece.kind === 'known' && piece === assembled.fragmentAt(lines.offsetOf(end));
   });
   return isInOnePiece === false ? { ...diagnostic, fix: undefined } : diagnostic;
 }
@@ -136,15 +143,15 @@ function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: Text): Diagno
  * variable in a shared fragment reported as unused.
  */
 function isUnusedEverywhere(
-  { diagnostic, piece }: LocatedDiagnostic,
+  { diagnostic, fragment }: LocatedDiagnostic,
   all: readonly LocatedDiagnostic[],
   scripts: readonly EmbeddedScript[],
 ): boolean {
-  const isSamePiece = (other: Piece): boolean =>
+  const isSamePiece = (other: Fragment): boolean =>
     other.kind === 'known' &&
-    piece.kind === 'known' &&
-    other.start === piece.start &&
-    other.file.path === piece.file.path;
+    fragment.kind === 'known' &&
+    other.start === fragment.start &&
+    other.file.path === fragment.file.path;
   const reports = all.filter(
     ({ diagnostic: { rule, file, line, column } }) =>
       rule === diagnostic.rule &&
@@ -152,38 +159,38 @@ function isUnusedEverywhere(
       line === diagnostic.line &&
       column === diagnostic.column,
   );
-  return reports.length >= scripts.filter(({ pieces }) => pieces.some(isSamePiece)).length;
+  return reports.length >= scripts.filter(({ fragments }) => fragments.some(isSamePiece)).length;
 }
 
 /**
  * Finds a run-time value that may have caused a syntax error: one on the same line or directly before the error, or one
  * that fills a whole earlier line.
  */
-function findUnknownBefore(
-  { text, pieceAt }: AssembledScript,
+function findDynamicFragmentBefore(
+  { text, fragmentAt }: AssembledScript,
   at: number,
-): { readonly piece: DynamicPiece; readonly at: number } | undefined {
+): { readonly piece: DynamicFragment; readonly at: number } | undefined {
   const lineStart = text.lastIndexOf('\n', at - 1) + 1;
   const cause = [...text.matchAll(new RegExp(`${PLACEHOLDER_NAME}(\\(\\))?`, 'g'))].find(
     ({ index, 0: hole, 1: isLine }) =>
       index <= at &&
       (isLine !== undefined || index >= lineStart || text.slice(index + hole.length, at).trim() === ''),
   );
-  const piece = cause && pieceAt(cause.index);
+  const piece = cause && fragmentAt(cause.index);
   return cause !== undefined && piece?.kind === 'unknown' ? { piece, at: cause.index } : undefined;
 }
 
 /** Converts between offsets and positions in a text with Lua's line breaks. */
-class Lines {
+class LuaLineIndex {
   readonly #text: string;
-  #starts: readonly number[] | undefined;
+  #cachedLineStarts: readonly number[] | undefined;
 
   constructor(text: string) {
     this.#text = text;
   }
 
   get #lineStarts(): readonly number[] {
-    return (this.#starts ??= [
+    return (this.#cachedLineStarts ??= [
       0,
       ...[...this.#text.matchAll(LINE_BREAK)].map((end) => end.index + end[0].length),
     ]);
@@ -193,7 +200,7 @@ class Lines {
     return (this.#lineStarts[line - 1] ?? this.#text.length) + column - 1;
   }
 
-  placeOf(offset: number): LineAndColumn {
+  positionOf(offset: number): LineAndColumn {
     const index = this.#lineStarts.findLastIndex((start) => start <= offset);
     return { line: index + 1, column: offset - (this.#lineStarts[index] ?? 0) + 1 };
   }

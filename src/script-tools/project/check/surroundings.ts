@@ -17,19 +17,19 @@ export interface EnclosingProject {
   /** Whether the project contains code, in any language, that could change this Lua file before Redis gets it. */
   hasLoader(file: string): boolean;
   /** Whether code in `other` may complete the Lua in `file`. Tests only serve other tests. */
-  mayServe(other: string, file: string): boolean;
+  mayBeJoinedTo(other: string, file: string): boolean;
 }
 
 const ROOT_MARKERS = [CONFIG_FILE_NAME, 'package.json', '.git'];
-const NOT_CODE = [
+const NON_CODE_GLOBS = [
   '**/*.{md,mdx,rst,txt,json,lock,log,yaml,yml,toml,ini,env,html,map,rockspec}',
   '**/{README,LICENSE,Dockerfile*,Containerfile}',
 ];
 const TEST_PATH = /(?:^|[\\/])(?:tests?|__tests__|spec)[\\/]|[._](?:test|spec)\.\w+$/;
 /** Matches `.lua` after a name that is only known at run time, as in `name + '.lua'`, `%s.lua` or `*.lua`. */
-const ANY_LUA_FILE = /(?:[^\w\s-]|[%$]\w+)\.lua\b/;
+const DYNAMIC_LUA_PATH_PATTERN = /(?:[^\w\s-]|[%$]\w+)\.lua\b/;
 const MAX_CODE_BYTES = 1_000_000;
-const MENTIONS_SCRIPTS = /(?<![a-z])lua|Lua|LUA|[Rr]edis|[Vv]alkey/;
+const SCRIPT_MENTION_PATTERN = /(?<![a-z])lua|Lua|LUA|[Rr]edis|[Vv]alkey/;
 
 /** Files below the working directory's project belong to that project, even if they are in a nested package. */
 export function findEnclosingProject(files: readonly string[]): EnclosingProject {
@@ -40,7 +40,7 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
   const roots = [...new Set([...directories].flatMap((directory) => rootOf(directory) ?? []))];
   const isTest = (path: string): boolean =>
     TEST_PATH.test(relative(rootOf(dirname(resolve(path))) ?? dirname(path), path));
-  const mayServe = (other: string, file: string): boolean => !isTest(other) || isTest(file);
+  const mayBeJoinedTo = (other: string, file: string): boolean => !isTest(other) || isTest(file);
   let found: readonly string[] | undefined;
   const paths = (): readonly string[] =>
     (found ??= roots.flatMap((root) => scriptFilesBelow(relative('.', root) || '.')));
@@ -48,14 +48,17 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
   return {
     paths,
     hasModule: (name) => paths().some((path) => basename(path) === `${name}.lua`),
-    mayServe,
+    mayBeJoinedTo,
     hasLoader(file) {
-      code ??= [...files, ...roots.flatMap(codeBelow)]
+      code ??= [...files, ...roots.flatMap(findCodeFiles)]
         .map((path) => ({ path, text: readCode(path) }))
         // Lua for another host, such as nginx, can load scripts too.
-        .filter(({ path, text }) => (path.endsWith('.lua') ? /\bio\.open\b/ : MENTIONS_SCRIPTS).test(text));
+        .filter(({ path, text }) =>
+          (path.endsWith('.lua') ? /\bio\.open\b/ : SCRIPT_MENTION_PATTERN).test(text),
+        );
       return code.some(
-        ({ path, text }) => mayLoad(text, file) && mayServe(path, file) && resolve(path) !== resolve(file),
+        ({ path, text }) =>
+          mayLoad(text, file) && mayBeJoinedTo(path, file) && resolve(path) !== resolve(file),
       );
     },
   };
@@ -65,7 +68,7 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
 function mayLoad(code: string, file: string): boolean {
   const [name, directory] = [basename(file, '.lua'), basename(dirname(resolve(file)))].map(escapeName);
   const named = `(?<![\\w-])${name}\\.lua\\b|['"\`]${name}['"\`]|(?:['"\`]|(?<!/)/)${directory}/?(?:['"\`*]|\\$)`;
-  return ANY_LUA_FILE.test(code) || new RegExp(named).test(code);
+  return DYNAMIC_LUA_PATH_PATTERN.test(code) || new RegExp(named).test(code);
 }
 
 /** Turns a file name into a pattern that matches it. */
@@ -82,8 +85,8 @@ function findRoot(start: string): string | undefined {
   return isShared(start) ? undefined : start;
 }
 
-function codeBelow(root: string): readonly string[] {
-  return findFiles(['**/*'], { root, exclude: NOT_CODE }).map((path) => join(root, path));
+function findCodeFiles(root: string): readonly string[] {
+  return findFiles(['**/*'], { root, exclude: NON_CODE_GLOBS }).map((path) => join(root, path));
 }
 
 function readCode(path: string): string {

@@ -1,30 +1,30 @@
 /** Joins the pieces of an embedded script, and maps between its offsets and positions in the user's files. */
 import {
-  type DynamicPiece,
+  type DynamicFragment,
   type FilePlace,
+  type Fragment,
+  filePositionToIndex,
   findLastAtOrBefore,
-  indexIn,
-  offsetIn,
-  type Piece,
+  indexToFileOffset,
 } from './text.ts';
 
 export interface AssembledScript {
   readonly text: string;
   /** Returns the piece that contains an offset. */
-  pieceAt(offset: number): Piece;
+  fragmentAt(offset: number): Fragment;
   /**
    * Returns the file position of the character at an offset. For an unknown piece, that is the position of its
    * expression.
    */
-  placeOf(offset: number): FilePlace;
+  positionOf(offset: number): FilePlace;
   /** Returns the offset for a file position, or undefined if the position is outside the script. */
   offsetAt(place: FilePlace): number | undefined;
 }
 
 /** Returns the text to insert for an unknown piece, given the text before it and the next piece. */
-export type PlaceholderFiller = (unknown: DynamicPiece, before: string, after: string) => string;
+export type PlaceholderFiller = (unknown: DynamicFragment, before: string, after: string) => string;
 
-export function assemble(pieces: readonly Piece[], fill: PlaceholderFiller): AssembledScript {
+export function assemble(pieces: readonly Fragment[], fill: PlaceholderFiller): AssembledScript {
   const starts: number[] = [];
   let text = '';
   pieces.forEach((piece, i) => {
@@ -38,18 +38,18 @@ export function assemble(pieces: readonly Piece[], fill: PlaceholderFiller): Ass
       0,
       findLastAtOrBefore(starts, offset, (start) => start),
     );
-  const pieceAt = (offset: number): Piece => pieces[indexAt(offset)] as Piece;
-  const placeOf = (offset: number): FilePlace => {
-    const piece = pieceAt(offset);
+  const fragmentAt = (offset: number): Fragment => pieces[indexAt(offset)] as Fragment;
+  const positionOf = (offset: number): FilePlace => {
+    const piece = fragmentAt(offset);
     const at = offset - (starts[indexAt(offset)] as number);
-    return piece.file.placeOf(piece.kind === 'known' ? offsetIn(piece, at) : piece.offset);
+    return piece.file.positionOf(piece.kind === 'known' ? indexToFileOffset(piece, at) : piece.offset);
   };
   const offsetAt = (place: FilePlace): number | undefined => {
     for (const [i, piece] of pieces.entries()) {
-      const index = piece.kind === 'known' ? indexIn(piece, place) : undefined;
+      const index = piece.kind === 'known' ? filePositionToIndex(piece, place) : undefined;
       if (index !== undefined) return (starts[i] as number) + index;
     }
     return undefined;
   };
-  return { text, pieceAt, placeOf, offsetAt };
+  return { text, fragmentAt, positionOf, offsetAt };
 }

@@ -3,7 +3,7 @@ import { findLastAtOrBefore } from './text.ts';
 import type { Token } from './token.ts';
 
 /** A position in a list of tokens. */
-export interface Position {
+export interface TokenPosition {
   readonly tokens: readonly Token[];
   readonly index: number;
 }
@@ -16,25 +16,25 @@ interface Block {
   readonly outer?: Block | undefined;
 }
 
-interface Addition {
-  readonly value: Position;
+interface AppendedValue {
+  readonly value: TokenPosition;
   readonly block: Block;
   /** A line break is appended after the value, as with `AppendLine`. */
-  readonly isLine?: boolean;
+  readonly addsLineBreak?: boolean;
 }
 
 export interface Declaration {
   readonly at: number;
-  readonly value: Position;
+  readonly value: TokenPosition;
   /** The property that a destructuring declaration reads: `a` in `const { a: name } = value`. */
   readonly member?: string;
   readonly block: Block;
   /** The values appended with `+=` or `append`, each with its enclosing block. */
-  readonly added: Addition[];
+  readonly appended: AppendedValue[];
 }
 
 /** A name that is imported from another file. */
-export interface Imported {
+export interface ImportedName {
   readonly from: string;
   /** The exported name, or `*` for the whole module. */
   readonly name: string;
@@ -43,21 +43,21 @@ export interface Imported {
 export interface Declarations {
   readonly byName: ReadonlyMap<string, readonly Declaration[]>;
   /** Resolves a name at an offset to the last preceding declaration in the innermost block that declares it. */
-  at(name: string, offset: number): Declaration | undefined;
-  readonly imports: ReadonlyMap<string, Imported>;
+  resolve(name: string, offset: number): Declaration | undefined;
+  readonly imports: ReadonlyMap<string, ImportedName>;
   /** Maps each exported name to a local name, or to the import that it re-exports. */
-  readonly exports: ReadonlyMap<string, string | Imported>;
+  readonly exports: ReadonlyMap<string, string | ImportedName>;
   /** The files that are re-exported with `export * from`. */
   readonly starExports: readonly string[];
 }
 
-const DECLARES =
+const DECLARATION_KEYWORDS =
   /^(?:const|let|var|readonly|static|private|protected|public|declare|override|final|accessor)$/;
 /** The methods that append to a string builder in Java and C#. */
-const APPENDS = /^append(?:Line)?$/i;
+const APPEND_METHODS = /^append(?:Line)?$/i;
 /** The maximum length of a type annotation, in tokens. A declaration with a longer one is ignored. */
 const MAX_TYPE_TOKENS = 200;
-const CLOSING: Readonly<Record<string, string>> = { '{': '}', '(': ')', '[': ']' };
+const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '{': '}', '(': ')', '[': ']' };
 
 export const textOf = (token: Token | undefined): string | undefined =>
   token === undefined || token.kind === 'string' ? undefined : token.text;
@@ -72,11 +72,12 @@ function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): vo
  * Returns the index of the name that the `=` or `:` at index `mark` assigns to. In `name: string =`, that is the name
  * and not the type.
  */
-export function nameIndex(tokens: readonly Token[], mark: number): number {
+export function findAssignedNameIndex(tokens: readonly Token[], mark: number): number {
   if (textOf(tokens[mark]) !== '=' || textOf(tokens[mark - 2]) !== ':') return mark - 1;
   // In Python, the colon may instead end the previous line, as in `if x:`.
   const isType =
-    /^(?:string|str)$/.test(textOf(tokens[mark - 1]) ?? '') || DECLARES.test(textOf(tokens[mark - 4]) ?? '');
+    /^(?:string|str)$/.test(textOf(tokens[mark - 1]) ?? '') ||
+    DECLARATION_KEYWORDS.test(textOf(tokens[mark - 4]) ?? '');
   return isType ? mark - 3 : mark - 1;
 }
 
@@ -88,28 +89,28 @@ export function findDeclarations(tokens: readonly Token[], source: string): Decl
 
 class DeclarationReader implements Declarations {
   readonly byName = new Map<string, Declaration[]>();
-  readonly imports = new Map<string, Imported>();
-  readonly exports = new Map<string, string | Imported>();
+  readonly imports = new Map<string, ImportedName>();
+  readonly exports = new Map<string, string | ImportedName>();
   readonly starExports: string[] = [];
   readonly #tokens: readonly Token[];
   readonly #source: string;
   /** The innermost open block. */
-  #block: Block = { bracket: '{', start: 0, end: Number.POSITIVE_INFINITY };
+  #currentBlock: Block = { bracket: '{', start: 0, end: Number.POSITIVE_INFINITY };
   /** All blocks, sorted by start offset. */
-  readonly #blocks = [this.#block];
+  readonly #blocks = [this.#currentBlock];
   /**
    * The declarations by name and block. This keeps lookups fast in files such as bundles, which declare the same name
    * thousands of times.
    */
-  readonly #byBlock = new Map<string, Map<Block, Declaration[]>>();
+  readonly #byNameAndBlock = new Map<string, Map<Block, Declaration[]>>();
 
   constructor(tokens: readonly Token[], source: string) {
     this.#tokens = tokens;
     this.#source = source;
   }
 
-  at(name: string, offset: number): Declaration | undefined {
-    const byBlock = this.#byBlock.get(name);
+  resolve(name: string, offset: number): Declaration | undefined {
+    const byBlock = this.#byNameAndBlock.get(name);
     if (byBlock === undefined) return undefined;
     let block = this.#blocks[findLastAtOrBefore(this.#blocks, offset, ({ start }) => start)];
     for (; block !== undefined; block = block.outer) {
@@ -123,26 +124,31 @@ class DeclarationReader implements Declarations {
   read(): void {
     for (let i = 0; i < this.#tokens.length; i++) {
       const token = this.#tokens[i] as Token;
-      if (token.kind === 'mark') this.#bracket(token.text, token.start);
+      if (token.kind === 'mark') this.#trackBracket(token.text, token.start);
       if (token.kind !== 'word') continue;
-      if (token.text === 'import') this.#import(i);
-      else if (token.text === 'export') this.#export(i);
-      else if (token.text === 'function') this.#function(i);
-      else this.#name(i, token.text);
+      if (token.text === 'import') this.#readImport(i);
+      else if (token.text === 'export') this.#readExport(i);
+      else if (token.text === 'function') this.#readFunction(i);
+      else this.#readAssignment(i, token.text);
     }
   }
 
-  #text(index: number): string | undefined {
+  #tokenText(index: number): string | undefined {
     return textOf(this.#tokens[index]);
   }
 
-  #bracket(text: string, at: number): void {
-    if (text in CLOSING) {
-      this.#block = { bracket: text, start: at, end: Number.POSITIVE_INFINITY, outer: this.#block };
-      this.#blocks.push(this.#block);
-    } else if ((text === '}' || text === ')' || text === ']') && this.#block.outer !== undefined) {
-      this.#block.end = at;
-      this.#block = this.#block.outer;
+  #trackBracket(text: string, at: number): void {
+    if (text in CLOSING_BRACKETS) {
+      this.#currentBlock = {
+        bracket: text,
+        start: at,
+        end: Number.POSITIVE_INFINITY,
+        outer: this.#currentBlock,
+      };
+      this.#blocks.push(this.#currentBlock);
+    } else if ((text === '}' || text === ')' || text === ']') && this.#currentBlock.outer !== undefined) {
+      this.#currentBlock.end = at;
+      this.#currentBlock = this.#currentBlock.outer;
     }
   }
 
@@ -150,52 +156,55 @@ class DeclarationReader implements Declarations {
     const declaration: Declaration = {
       ...more,
       value: { tokens: this.#tokens, index },
-      block: this.#block,
-      added: [],
+      block: this.#currentBlock,
+      appended: [],
     };
     addTo(this.byName, name, declaration);
-    let byBlock = this.#byBlock.get(name);
-    if (byBlock === undefined) this.#byBlock.set(name, (byBlock = new Map()));
-    addTo(byBlock, this.#block, declaration);
+    let byBlock = this.#byNameAndBlock.get(name);
+    if (byBlock === undefined) this.#byNameAndBlock.set(name, (byBlock = new Map()));
+    addTo(byBlock, this.#currentBlock, declaration);
   }
 
   /** Handles `name = value`, `name: type = value`, `this.name = value` and `name += value`. */
-  #name(i: number, name: string): void {
+  #readAssignment(i: number, name: string): void {
     const at = this.#tokens[i]?.start as number;
     // Inside parentheses or square brackets, `name =` is a parameter's default value or a named argument.
-    if (this.#block.bracket !== '{') return;
-    const next = this.#text(i + 1);
-    const before = this.#text(i - 1);
-    if (next === '=' && nameIndex(this.#tokens, i + 1) === i) this.#declare(name, i + 2, { at });
-    else if (next === '+=') this.#add(name, i + 2);
-    else if (next === '.') this.#append(name, i + 1);
-    else if (next === ':' && (DECLARES.test(before ?? '') || nameIndex(this.#tokens, i + 3) === i)) {
-      const value = this.#afterType(i + 2);
+    if (this.#currentBlock.bracket !== '{') return;
+    const next = this.#tokenText(i + 1);
+    const before = this.#tokenText(i - 1);
+    if (next === '=' && findAssignedNameIndex(this.#tokens, i + 1) === i) this.#declare(name, i + 2, { at });
+    else if (next === '+=') this.#recordAppend(name, i + 2);
+    else if (next === '.') this.#readAppendChain(name, i + 1);
+    else if (
+      next === ':' &&
+      (DECLARATION_KEYWORDS.test(before ?? '') || findAssignedNameIndex(this.#tokens, i + 3) === i)
+    ) {
+      const value = this.#skipTypeAnnotation(i + 2);
       if (value !== undefined) this.#declare(name, value, { at });
-    } else if (DECLARES.test(name) && next === '{') this.#destructure(i + 1);
+    } else if (DECLARATION_KEYWORDS.test(name) && next === '{') this.#readDestructuring(i + 1);
   }
 
-  #add(name: string, index: number, isLine = false): void {
+  #recordAppend(name: string, index: number, addsLineBreak = false): void {
     const value = { tokens: this.#tokens, index };
-    this.byName.get(name)?.at(-1)?.added.push({ value, block: this.#block, isLine });
+    this.byName.get(name)?.at(-1)?.appended.push({ value, block: this.#currentBlock, addsLineBreak });
   }
 
   /** Handles a chain such as `.append(value).append(value)`. */
-  #append(name: string, dot: number): void {
-    for (let at = dot; this.#text(at) === '.'; ) {
-      const method = this.#text(at + 1) ?? '';
+  #readAppendChain(name: string, dot: number): void {
+    for (let at = dot; this.#tokenText(at) === '.'; ) {
+      const method = this.#tokenText(at + 1) ?? '';
       const open = this.#tokens[at + 2];
-      if (!APPENDS.test(method) || open?.kind !== 'mark' || open.after === undefined) return;
-      this.#add(name, at + 3, /line$/i.test(method));
-      at = open.after;
+      if (!APPEND_METHODS.test(method) || open?.kind !== 'mark' || open.indexAfterClose === undefined) return;
+      this.#recordAppend(name, at + 3, /line$/i.test(method));
+      at = open.indexAfterClose;
     }
   }
 
   /** Skips a type annotation, and returns the index after the `=` that follows it. */
-  #afterType(start: number): number | undefined {
+  #skipTypeAnnotation(start: number): number | undefined {
     let depth = 0;
     for (let i = start; i < Math.min(start + MAX_TYPE_TOKENS, this.#tokens.length); i++) {
-      const text = this.#text(i) ?? '';
+      const text = this.#tokenText(i) ?? '';
       if (text === '=' && depth === 0) return i + 1;
       if (/^[({[<]$/.test(text)) depth++;
       else if (/^[)}\]>]$/.test(text) && --depth < 0) return undefined;
@@ -205,9 +214,9 @@ class DeclarationReader implements Declarations {
   }
 
   /** Handles `const { a, b: c } = value`. */
-  #destructure(open: number): void {
-    const names = this.#names(open, ':');
-    if (names === undefined || this.#text(names.end + 1) !== '=') return;
+  #readDestructuring(open: number): void {
+    const names = this.#readNameList(open, ':');
+    if (names === undefined || this.#tokenText(names.end + 1) !== '=') return;
     const at = this.#tokens[open]?.start as number;
     for (const [member, name] of names.pairs) this.#declare(name, names.end + 2, { at, member });
   }
@@ -216,18 +225,18 @@ class DeclarationReader implements Declarations {
    * Parses a list such as `{ a, b as c }`. Returns the pairs of original and new names, and the index of the closing
    * brace.
    */
-  #names(
+  #readNameList(
     open: number,
     as: string,
   ): { readonly pairs: readonly (readonly [string, string])[]; readonly end: number } | undefined {
     const pairs: [string, string][] = [];
     for (let i = open + 1; i < this.#tokens.length; i++) {
-      const name = this.#text(i);
+      const name = this.#tokenText(i);
       if (name === '}') return { pairs, end: i };
       if (name === ',' || name === 'type') continue;
       if (name === undefined || this.#tokens[i]?.kind !== 'word') return undefined;
-      if (this.#text(i + 1) === as) {
-        pairs.push([name, this.#text(i + 2) ?? name]);
+      if (this.#tokenText(i + 1) === as) {
+        pairs.push([name, this.#tokenText(i + 2) ?? name]);
         i += 2;
       } else pairs.push([name, name]);
     }
@@ -235,57 +244,57 @@ class DeclarationReader implements Declarations {
   }
 
   /** Returns the module specifier after `from`, at the end of an import or export. */
-  #from(index: number): string | undefined {
-    return this.#text(index) === 'from' ? this.#constant(index + 1) : undefined;
+  #readModuleSpecifier(index: number): string | undefined {
+    return this.#tokenText(index) === 'from' ? this.#stringContents(index + 1) : undefined;
   }
 
   /** Returns the contents of a string token. Escapes are not decoded, because module specifiers don't contain any. */
-  #constant(index: number): string | undefined {
+  #stringContents(index: number): string | undefined {
     const token = this.#tokens[index];
     return token?.kind === 'string' ? this.#source.slice(token.start + 1, token.end - 1) : undefined;
   }
 
-  #import(i: number): void {
+  #readImport(i: number): void {
     let at = i + 1;
     const found: [local: string, name: string][] = [];
-    if (this.#tokens[at]?.kind === 'word') found.push([this.#text(at++) as string, 'default']);
-    if (this.#text(at) === ',') at++;
-    if (this.#text(at) === '*') {
-      found.push([this.#text(at + 2) ?? '', '*']);
+    if (this.#tokens[at]?.kind === 'word') found.push([this.#tokenText(at++) as string, 'default']);
+    if (this.#tokenText(at) === ',') at++;
+    if (this.#tokenText(at) === '*') {
+      found.push([this.#tokenText(at + 2) ?? '', '*']);
       at += 3;
-    } else if (this.#text(at) === '{') {
-      const names = this.#names(at, 'as');
+    } else if (this.#tokenText(at) === '{') {
+      const names = this.#readNameList(at, 'as');
       if (names === undefined) return;
       for (const [name, local] of names.pairs) found.push([local, name]);
       at = names.end + 1;
     }
-    const from = this.#from(at);
+    const from = this.#readModuleSpecifier(at);
     if (from !== undefined) for (const [local, name] of found) this.imports.set(local, { from, name });
   }
 
-  #export(i: number): void {
-    const next = this.#text(i + 1);
+  #readExport(i: number): void {
+    const next = this.#tokenText(i + 1);
     if (next === 'default') {
       this.#declare('default', i + 2, { at: this.#tokens[i]?.start as number });
       this.exports.set('default', 'default');
     } else if (next === '*') {
-      const isNamed = this.#text(i + 2) === 'as';
-      const from = this.#from(i + (isNamed ? 4 : 2));
+      const isNamed = this.#tokenText(i + 2) === 'as';
+      const from = this.#readModuleSpecifier(i + (isNamed ? 4 : 2));
       if (from === undefined) return;
-      if (isNamed) this.exports.set(this.#text(i + 3) ?? '', { from, name: '*' });
+      if (isNamed) this.exports.set(this.#tokenText(i + 3) ?? '', { from, name: '*' });
       else this.starExports.push(from);
     } else if (next === '{') {
-      const names = this.#names(i + 1, 'as');
+      const names = this.#readNameList(i + 1, 'as');
       if (names === undefined) return;
-      const from = this.#from(names.end + 1);
+      const from = this.#readModuleSpecifier(names.end + 1);
       for (const [name, shown] of names.pairs)
         this.exports.set(shown, from === undefined ? name : { from, name });
     }
   }
 
   /** Handles `function name(…) { … }`. */
-  #function(i: number): void {
-    const name = this.#text(i + 1);
+  #readFunction(i: number): void {
+    const name = this.#tokenText(i + 1);
     if (name !== undefined && name !== '(' && name !== '*')
       this.#declare(name, i, { at: this.#tokens[i]?.start as number });
   }

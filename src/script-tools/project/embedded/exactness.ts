@@ -7,11 +7,11 @@ import { type Declaration, textOf } from './declaration.ts';
 import type { SourceModule } from './source-file.ts';
 import { findLastAtOrBefore } from './text.ts';
 import type { Token } from './token.ts';
-import { afterClosingBracket, findEnclosing } from './token-range.ts';
+import { afterClosingBracket, findEnclosingBracket } from './token-range.ts';
 
-const ASSIGNS = /^(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?)?=|\+\+|--)$/;
-const DECLARES = /^(?:const|let|var)$/;
-const MUTATES = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
+const ASSIGNMENT_OPERATORS = /^(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?)?=|\+\+|--)$/;
+const DECLARATION_KEYWORDS = /^(?:const|let|var)$/;
+const MUTATING_METHODS = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
 
 /**
  * Whether the token at this index ends an expression. If it doesn't, the evaluator stopped at an operator that it
@@ -25,7 +25,7 @@ export function endsExpression(tokens: readonly Token[], index: number): boolean
 }
 
 /** Whether the name used at `offset` refers to this declaration, and the variable is never modified. */
-export function isFixedVariable(
+export function isUnmodifiedVariable(
   { tokens }: SourceModule,
   name: string,
   declaration: Declaration,
@@ -38,7 +38,7 @@ export function isFixedVariable(
     textOf(tokens[own]) === 'function' ||
     /^(?:const|let|var|,)$/.test(textOf(tokens[own - 1]) ?? '');
   if (!isVariable && !isExport) return false;
-  const added = new Set(declaration.added.map(({ value }) => value.index - 2));
+  const added = new Set(declaration.appended.map(({ value }) => value.index - 2));
   return tokens.every((token, i) => {
     const isOwn = token.start >= declaration.at && i <= Math.max(own + 1, declaration.value.index - 2);
     if (token.kind !== 'word' || token.text !== name || isOwn) return true;
@@ -59,7 +59,7 @@ export function isImportShadowed({ tokens }: SourceModule, name: string, offset:
  * Whether `owner.name` at `offset` is a class field that has an initialiser and is never modified. `owner` must be
  * `this` inside that class, or the class's name.
  */
-export function isFixedField(
+export function isUnmodifiedField(
   { tokens }: SourceModule,
   owner: string,
   { at, block }: Declaration,
@@ -84,8 +84,8 @@ function isChanged(tokens: readonly Token[], index: number): boolean {
   for (let i = index + 1; ; ) {
     const text = textOf(tokens[i]) ?? '';
     if (text === '[') i = afterClosingBracket(tokens, i);
-    else if (text !== '.') return ASSIGNS.test(text);
-    else if (MUTATES.test(textOf(tokens[i + 1]) ?? '')) return true;
+    else if (text !== '.') return ASSIGNMENT_OPERATORS.test(text);
+    else if (MUTATING_METHODS.test(textOf(tokens[i + 1]) ?? '')) return true;
     else i += 2;
   }
 }
@@ -97,10 +97,10 @@ function isStatementStart(tokens: readonly Token[], index: number): boolean {
 
 /** Returns the index of the parenthesis that opens the parameter list containing this token, or -1 if there is none. */
 function findParameterList(tokens: readonly Token[], index: number): number {
-  let open = findEnclosing(tokens, index);
+  let open = findEnclosingBracket(tokens, index);
   // Step out of destructuring patterns, to the parenthesis that encloses them.
   while (open >= 0 && textOf(tokens[open]) !== '(' && /^[(,:[]$/.test(textOf(tokens[open - 1]) ?? ''))
-    open = findEnclosing(tokens, open);
+    open = findEnclosingBracket(tokens, open);
   if (textOf(tokens[open]) !== '(' || /^(?:if|while|switch|for)$/.test(textOf(tokens[open - 1]) ?? ''))
     return -1;
   return /^(?:=>|[{:])$/.test(textOf(tokens[afterClosingBracket(tokens, open)]) ?? '') ? open : -1;
@@ -109,10 +109,10 @@ function findParameterList(tokens: readonly Token[], index: number): number {
 /** Whether the name at this index declares a variable or a parameter. */
 function isBinding(tokens: readonly Token[], index: number): boolean {
   const before = textOf(tokens[index - 1]) ?? '';
-  if (DECLARES.test(before) || textOf(tokens[index + 1]) === '=>') return true;
+  if (DECLARATION_KEYWORDS.test(before) || textOf(tokens[index + 1]) === '=>') return true;
   if (before === '=' || before === '.') return false;
   return (
-    DECLARES.test(textOf(tokens[findEnclosing(tokens, index) - 1]) ?? '') ||
+    DECLARATION_KEYWORDS.test(textOf(tokens[findEnclosingBracket(tokens, index) - 1]) ?? '') ||
     findParameterList(tokens, index) >= 0
   );
 }
@@ -129,9 +129,12 @@ function shadows(
   const list = findParameterList(tokens, index);
   if (list >= 0 || textOf(tokens[index + 1]) === '=>')
     return offset < findFunctionEnd(tokens, list < 0 ? index + 1 : afterClosingBracket(tokens, list));
-  let block = findEnclosing(tokens, index);
-  while (block >= 0 && (textOf(tokens[block]) !== '{' || DECLARES.test(textOf(tokens[block - 1]) ?? '')))
-    block = findEnclosing(tokens, block);
+  let block = findEnclosingBracket(tokens, index);
+  while (
+    block >= 0 &&
+    (textOf(tokens[block]) !== '{' || DECLARATION_KEYWORDS.test(textOf(tokens[block - 1]) ?? ''))
+  )
+    block = findEnclosingBracket(tokens, block);
   return block < 0 || offset < (tokens[afterClosingBracket(tokens, block) - 1] as Token).end;
 }
 

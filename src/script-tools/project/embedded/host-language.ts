@@ -5,7 +5,7 @@
 import type { PlainToken, Span, StringToken, Token } from './token.ts';
 
 /** One syntax for string literals. */
-interface StringForm {
+interface StringSyntax {
   /** Matches the opening delimiter. For a heredoc, the first group captures the terminator's name. */
   readonly open: RegExp;
   /** The closing delimiter. It is undefined for a heredoc, which ends with its name on a line of its own. */
@@ -15,82 +15,88 @@ interface StringForm {
   /** Set if a quote inside the string is escaped by writing it twice. */
   readonly escapesByDoubling?: true;
   /** Matches an interpolated expression. */
-  readonly hole?: RegExp;
+  readonly interpolation?: RegExp;
 }
 
 interface Language {
-  readonly endings: readonly string[];
+  readonly extensions: readonly string[];
   readonly comment: RegExp;
-  readonly strings: readonly StringForm[];
+  readonly strings: readonly StringSyntax[];
   /** The concatenation operator, if it isn't `+`. */
-  readonly joins?: string;
+  readonly concatOperator?: string;
   /** Set if the language concatenates adjacent string literals without an operator, as Python does with `'a' 'b'`. */
   readonly concatenatesAdjacent?: true;
 }
 
 const C_STYLE_COMMENT = /(?:\s+|\/\/.*|\/\*[\s\S]*?(?:\*\/|$))+/y;
-const SINGLE: StringForm = { open: /'/y, close: "'" };
-const DOUBLE: StringForm = { open: /"/y, close: '"' };
+const SINGLE_QUOTED: StringSyntax = { open: /'/y, close: "'" };
+const DOUBLE_QUOTED: StringSyntax = { open: /"/y, close: '"' };
 /** Matches the interpolation `{name}`, but not the escape `{{`. */
-const BRACES = /\{(?!\{)([^{}]*)\}/y;
+const BRACE_INTERPOLATION = /\{(?!\{)([^{}]*)\}/y;
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
   python: {
-    endings: ['py'],
+    extensions: ['py'],
     comment: /(?:\s+|#.*|\\\r?\n)+/y,
     strings: [
-      ...['"""', "'''", '"', "'"].flatMap((close): readonly StringForm[] => [
+      ...['"""', "'''", '"', "'"].flatMap((close): readonly StringSyntax[] => [
         { open: new RegExp(`(?:[rR][bB]?|[bB][rR])${close}`, 'y'), close, isRaw: true },
-        { open: new RegExp(`[fF]${close}`, 'y'), close, hole: BRACES },
+        { open: new RegExp(`[fF]${close}`, 'y'), close, interpolation: BRACE_INTERPOLATION },
         { open: new RegExp(`[bBuU]?${close}`, 'y'), close },
       ]),
     ],
     concatenatesAdjacent: true,
   },
   go: {
-    endings: ['go'],
+    extensions: ['go'],
     comment: C_STYLE_COMMENT,
-    strings: [{ open: /`/y, close: '`', isRaw: true }, DOUBLE, SINGLE],
+    strings: [{ open: /`/y, close: '`', isRaw: true }, DOUBLE_QUOTED, SINGLE_QUOTED],
   },
   java: {
-    endings: ['java', 'kt'],
+    extensions: ['java', 'kt'],
     comment: C_STYLE_COMMENT,
-    strings: [{ open: /"""/y, close: '"""' }, DOUBLE, SINGLE],
+    strings: [{ open: /"""/y, close: '"""' }, DOUBLE_QUOTED, SINGLE_QUOTED],
   },
   csharp: {
-    endings: ['cs'],
+    extensions: ['cs'],
     comment: C_STYLE_COMMENT,
     strings: [
       { open: /"""/y, close: '"""', isRaw: true },
-      { open: /(?:\$@|@\$)"/y, close: '"', isRaw: true, escapesByDoubling: true, hole: BRACES },
+      {
+        open: /(?:\$@|@\$)"/y,
+        close: '"',
+        isRaw: true,
+        escapesByDoubling: true,
+        interpolation: BRACE_INTERPOLATION,
+      },
       { open: /@"/y, close: '"', isRaw: true, escapesByDoubling: true },
-      { open: /\$"/y, close: '"', hole: BRACES },
-      DOUBLE,
-      SINGLE,
+      { open: /\$"/y, close: '"', interpolation: BRACE_INTERPOLATION },
+      DOUBLE_QUOTED,
+      SINGLE_QUOTED,
     ],
   },
   ruby: {
-    endings: ['rb'],
+    extensions: ['rb'],
     comment: /(?:\s+|#.*|^=begin[\s\S]*?^=end.*)+/my,
     strings: [
       { open: /<<[~-]?'(\w+)'/y, isRaw: true },
-      { open: /<<[~-]?"?([A-Z]\w*)"?/y, hole: /#\{([^{}]*)\}/y },
+      { open: /<<[~-]?"?([A-Z]\w*)"?/y, interpolation: /#\{([^{}]*)\}/y },
       { open: /%q?\(/y, close: ')' },
-      { ...DOUBLE, hole: /#\{([^{}]*)\}/y },
-      SINGLE,
+      { ...DOUBLE_QUOTED, interpolation: /#\{([^{}]*)\}/y },
+      SINGLE_QUOTED,
     ],
     concatenatesAdjacent: true,
   },
   php: {
-    endings: ['php'],
+    extensions: ['php'],
     comment: /(?:\s+|\/\/.*|#(?!\[).*|\/\*[\s\S]*?(?:\*\/|$))+/y,
     strings: [
       { open: /<<<'(\w+)'/y, isRaw: true },
-      { open: /<<<"?(\w+)"?/y, hole: /\{\$([^{}]*)\}|\$(\w+)/y },
-      { ...DOUBLE, hole: /\{\$([^{}]*)\}|\$(\w+)/y },
-      SINGLE,
+      { open: /<<<"?(\w+)"?/y, interpolation: /\{\$([^{}]*)\}|\$(\w+)/y },
+      { ...DOUBLE_QUOTED, interpolation: /\{\$([^{}]*)\}|\$(\w+)/y },
+      SINGLE_QUOTED,
     ],
-    joins: '.',
+    concatOperator: '.',
   },
 };
 
@@ -99,23 +105,23 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
  */
 export function languageOf(path: string): string | undefined {
   const ending = path.slice(path.lastIndexOf('.') + 1);
-  return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.endings.includes(ending));
+  return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.extensions.includes(ending));
 }
 
-const WORD = /[$@]?[A-Za-z_\x80-\uffff][\w\x80-\uffff]*[!?]?/y;
-const NUMBER = /\d[\w.]*/y;
+const IDENTIFIER_PATTERN = /[$@]?[A-Za-z_\x80-\uffff][\w\x80-\uffff]*[!?]?/y;
+const NUMBER_PATTERN = /\d[\w.]*/y;
 const PUNCTUATION = /:=|=>|->|::|&&|\|\||\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]/y;
 /** Maps operators of other languages to their JavaScript equivalents. */
 const JAVASCRIPT_EQUIVALENTS: Readonly<Record<string, string>> = { ':=': '=', '->': '.', '::': '.' };
 
-export function readForeignTokens(source: string, name: string): readonly Token[] {
-  return new ForeignReader(source, LANGUAGES[name] as Language).tokens();
+export function readHostLanguageTokens(source: string, name: string): readonly Token[] {
+  return new HostLanguageTokenizer(source, LANGUAGES[name] as Language).tokenize();
 }
 
-class ForeignReader {
+class HostLanguageTokenizer {
   readonly #source: string;
   readonly #language: Language;
-  #at = 0;
+  #offset = 0;
   /** The body of a pending heredoc, which starts after the current line. */
   #pendingHeredoc: Span | undefined;
 
@@ -124,78 +130,86 @@ class ForeignReader {
     this.#language = language;
   }
 
-  tokens(): readonly Token[] {
+  tokenize(): readonly Token[] {
     const found: Token[] = [];
     const open: number[] = [];
     for (;;) {
       this.#skipWhitespace();
-      if (this.#at >= this.#source.length) return found;
-      const token = this.#string() ?? this.#plain();
+      if (this.#offset >= this.#source.length) return found;
+      const token = this.#readString() ?? this.#readPlainToken();
       if (token.kind === 'string' && found.at(-1)?.kind === 'string' && this.#language.concatenatesAdjacent)
         found.push({ kind: 'mark', text: '+', start: token.start, end: token.start });
       if (token.kind === 'mark' && /^[({[]$/.test(token.text)) open.push(found.length);
       if (token.kind === 'mark' && /^[)}\]]$/.test(token.text)) {
         const index = open.pop();
-        if (index !== undefined) found[index] = { ...(found[index] as PlainToken), after: found.length + 1 };
+        if (index !== undefined)
+          found[index] = { ...(found[index] as PlainToken), indexAfterClose: found.length + 1 };
       }
       found.push(token);
     }
   }
 
   #match(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#offset;
     const found = pattern.exec(this.#source);
     if (found === null) return undefined;
-    this.#at = pattern.lastIndex;
+    this.#offset = pattern.lastIndex;
     return found;
   }
 
   /** Skips whitespace and comments, and the body of a pending heredoc once its line has ended. */
   #skipWhitespace(): void {
     this.#match(this.#language.comment);
-    if (this.#pendingHeredoc === undefined || this.#at <= this.#pendingHeredoc.start) return;
-    this.#at = this.#pendingHeredoc.end;
+    if (this.#pendingHeredoc === undefined || this.#offset <= this.#pendingHeredoc.start) return;
+    this.#offset = this.#pendingHeredoc.end;
     this.#pendingHeredoc = undefined;
     this.#skipWhitespace();
   }
 
-  #plain(): PlainToken {
-    const start = this.#at;
+  #readPlainToken(): PlainToken {
+    const start = this.#offset;
     const kind =
-      this.#match(WORD) !== undefined ? 'word' : this.#match(NUMBER) !== undefined ? 'number' : 'mark';
+      this.#match(IDENTIFIER_PATTERN) !== undefined
+        ? 'word'
+        : this.#match(NUMBER_PATTERN) !== undefined
+          ? 'number'
+          : 'mark';
     if (kind === 'mark') this.#match(PUNCTUATION);
-    const written = this.#source.slice(start, this.#at);
-    const text = written === this.#language.joins ? '+' : (JAVASCRIPT_EQUIVALENTS[written] ?? written);
-    return { kind, text, start, end: this.#at };
+    const written = this.#source.slice(start, this.#offset);
+    const text =
+      written === this.#language.concatOperator ? '+' : (JAVASCRIPT_EQUIVALENTS[written] ?? written);
+    return { kind, text, start, end: this.#offset };
   }
 
-  #string(): StringToken | undefined {
-    const start = this.#at;
+  #readString(): StringToken | undefined {
+    const start = this.#offset;
     for (const form of this.#language.strings) {
       const found = this.#match(form.open);
       if (found === undefined) continue;
-      const inner = form.close === undefined ? this.#heredoc(found[1] ?? '') : this.#quoted(form, form.close);
+      const inner =
+        form.close === undefined ? this.#readHeredoc(found[1] ?? '') : this.#readQuoted(form, form.close);
       if (inner !== undefined)
         return {
           kind: 'string',
           start,
-          end: this.#at,
-          parts: this.#parts(inner, form),
+          end: this.#offset,
+          parts: this.#splitInterpolations(inner, form),
           isRaw: form.isRaw === true,
         };
-      this.#at = start;
+      this.#offset = start;
     }
     return undefined;
   }
 
-  #quoted({ isRaw, escapesByDoubling }: StringForm, close: string): Span | undefined {
-    const start = this.#at;
-    for (; this.#at < this.#source.length; this.#at++) {
-      if (this.#source[this.#at] === '\\' && isRaw !== true) this.#at++;
-      else if (escapesByDoubling === true && this.#source.startsWith(close + close, this.#at)) this.#at++;
-      else if (this.#source.startsWith(close, this.#at)) {
-        const inner = { start, end: this.#at };
-        this.#at += close.length;
+  #readQuoted({ isRaw, escapesByDoubling }: StringSyntax, close: string): Span | undefined {
+    const start = this.#offset;
+    for (; this.#offset < this.#source.length; this.#offset++) {
+      if (this.#source[this.#offset] === '\\' && isRaw !== true) this.#offset++;
+      else if (escapesByDoubling === true && this.#source.startsWith(close + close, this.#offset))
+        this.#offset++;
+      else if (this.#source.startsWith(close, this.#offset)) {
+        const inner = { start, end: this.#offset };
+        this.#offset += close.length;
         return inner;
       }
     }
@@ -203,8 +217,8 @@ class ForeignReader {
   }
 
   /** Finds the body of a heredoc: the following lines, up to the one that starts with its name. */
-  #heredoc(name: string): Span | undefined {
-    const lineEnd = this.#source.indexOf('\n', this.#at);
+  #readHeredoc(name: string): Span | undefined {
+    const lineEnd = this.#source.indexOf('\n', this.#offset);
     const last = new RegExp(`^[ \\t]*${name}\\b`, 'gm');
     last.lastIndex = lineEnd + 1;
     const found = lineEnd < 0 ? null : last.exec(this.#source);
@@ -213,7 +227,10 @@ class ForeignReader {
     return { start: lineEnd + 1, end: found.index };
   }
 
-  #parts({ start, end }: Span, { hole: interpolation, escapesByDoubling }: StringForm): StringToken['parts'] {
+  #splitInterpolations(
+    { start, end }: Span,
+    { interpolation, escapesByDoubling }: StringSyntax,
+  ): StringToken['parts'] {
     const parts: (Span | readonly Token[])[] = [];
     let from = start;
     for (let at = start; at < end; at++) {

@@ -16,10 +16,10 @@ export class ImportAliases {
   }
 
   /** Candidate paths for an import in a directory, most likely first. They are relative to the root, and may lack an extension. */
-  pathsOf(name: string, directory: string): readonly string[] {
+  candidatePaths(name: string, directory: string): readonly string[] {
     const from = resolve(this.#root, directory);
     const aliased = this.#matcherFor(from)(name);
-    return [...aliased, ...this.#inWorkspace(name, from)].map((path) => relative(this.#root, path));
+    return [...aliased, ...this.#workspaceCandidates(name, from)].map((path) => relative(this.#root, path));
   }
 
   #matcherFor(directory: string): PathsMatcher {
@@ -37,9 +37,9 @@ export class ImportAliases {
    * Returns candidate paths in a workspace package. Sources come before build output, because diagnostics should point
    * at the source.
    */
-  #inWorkspace(name: string, from: string): readonly string[] {
+  #workspaceCandidates(name: string, from: string): readonly string[] {
     const [, own, file] = /^((?:@[\w.-]+\/)?[\w.-]+)(?:\/(.+))?$/.exec(name) ?? [];
-    const directory = own === undefined ? undefined : this.#packageFrom(from, own);
+    const directory = own === undefined ? undefined : this.#findWorkspacePackage(from, own);
     if (directory === undefined) return [];
     const names = file ?? 'index';
     const main = file === undefined ? readMain(directory) : undefined;
@@ -52,14 +52,14 @@ export class ImportAliases {
    * Finds a workspace package's directory. Such a package is a symlink in node_modules whose target is outside
    * node_modules.
    */
-  #packageFrom(directory: string, name: string): string | undefined {
+  #findWorkspacePackage(directory: string, name: string): string | undefined {
     const link = join(directory, 'node_modules', name);
     if (this.#packages.has(link)) return this.#packages.get(link);
     let found: string | undefined;
     if (existsSync(link)) {
       const path = relative(realpathSync(directory), realpathSync(link));
       found = path.includes('node_modules') ? undefined : join(directory, path);
-    } else if (dirname(directory) !== directory) found = this.#packageFrom(dirname(directory), name);
+    } else if (dirname(directory) !== directory) found = this.#findWorkspacePackage(dirname(directory), name);
     this.#packages.set(link, found);
     return found;
   }

@@ -2,7 +2,7 @@
  * Heuristics that distinguish Lua from prose that merely mentions it, such as help text and messages. The Lua doesn't
  * have to compile.
  */
-import { codeOnly } from '../../lint/syntax/code-only.ts';
+import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 
 /**
  * Patterns that match lines of Lua, but not prose. `const` is included because people write it for `local` by mistake.
@@ -48,6 +48,6 @@ export function looksLikeLua(text: string): boolean {
 
 export function isJavaScript(text: string): boolean {
   if (!JAVASCRIPT_SYNTAX.test(text)) return false;
-  const code = codeOnly(text);
+  const code = blankCommentsAndStrings(text);
   return JAVASCRIPT_SYNTAX.test(code) && (JAVASCRIPT_SIGNS.test(code) || !REDIS_SCRIPT_SIGNS.test(code));
 }

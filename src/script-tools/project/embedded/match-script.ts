@@ -2,13 +2,13 @@
  * Matches a script that the server received against a script embedded in a source file. Whitespace is ignored, because
  * applications trim and reindent scripts. A value that is interpolated at run time acts as a wildcard.
  */
-import { type ConstantPiece, offsetIn, type Piece } from './text.ts';
+import { type ConstantFragment, type Fragment, indexToFileOffset } from './text.ts';
 
 /** Maps each 1-based line of a received script to its file and line. */
-export type SentLines = ReadonlyMap<number, { readonly file: string; readonly line: number }>;
+export type OriginsByLine = ReadonlyMap<number, { readonly file: string; readonly line: number }>;
 
 /** A text with its whitespace removed, and the original position of each character. */
-export interface Compact {
+export interface CompactText {
   readonly text: string;
   /** For each character, its index in the original text. */
   readonly indices: readonly number[];
@@ -19,7 +19,7 @@ export interface Compact {
  */
 const MIN_CONSTANT_LENGTH = 20;
 
-export function compact(text: string): Compact {
+export function compact(text: string): CompactText {
   const indices: number[] = [];
   const characters: string[] = [];
   // Skip a `#!lua` line, because the server strips it before it runs the script.
@@ -34,33 +34,33 @@ export function compact(text: string): Compact {
 }
 
 /** A run of constant characters. */
-interface Run {
+interface ConstantRun {
   readonly text: string;
   /** For each character, the piece that it comes from and its index in that piece. */
-  readonly places: readonly (readonly [ConstantPiece, number])[];
+  readonly origins: readonly (readonly [ConstantFragment, number])[];
 }
 
 export interface Pattern {
   /** The stretches of constant text that a matching script must contain, in order. Any text may appear between them. */
-  readonly runs: readonly Run[];
+  readonly runs: readonly ConstantRun[];
   readonly isOpenAtStart: boolean;
   readonly isOpenAtEnd: boolean;
 }
 
-export function patternOf(pieces: readonly Piece[]): Pattern {
-  const runs: Run[] = [];
+export function patternOf(pieces: readonly Fragment[]): Pattern {
+  const runs: ConstantRun[] = [];
   let isOpen = true;
-  const isUnsure = (piece: Piece | undefined): boolean =>
-    piece !== undefined && (piece.kind === 'unknown' || piece.mayDiffer === true);
+  const isUnsure = (piece: Fragment | undefined): boolean =>
+    piece !== undefined && (piece.kind === 'unknown' || piece.isGuess === true);
   for (const [i, piece] of pieces.entries()) {
-    if (piece.kind === 'unknown' || piece.mayDiffer === true) {
+    if (piece.kind === 'unknown' || piece.isGuess === true) {
       isOpen = true;
       continue;
     }
-    const { text, indices } = i === 0 ? compact(piece.value) : compactPart(piece.value);
+    const { text, indices } = i === 0 ? compact(piece.value) : compactFragment(piece.value);
     const places = indices.map((index) => [piece, index] as const);
     const last = isOpen ? undefined : runs.pop();
-    runs.push({ text: `${last?.text ?? ''}${text}`, places: [...(last?.places ?? []), ...places] });
+    runs.push({ text: `${last?.text ?? ''}${text}`, origins: [...(last?.origins ?? []), ...places] });
     isOpen = false;
   }
   return { runs, isOpenAtStart: isUnsure(pieces[0]), isOpenAtEnd: isUnsure(pieces.at(-1)) };
@@ -70,7 +70,7 @@ export function patternOf(pieces: readonly Piece[]): Pattern {
  * Like `compact`, but doesn't skip a line that starts with `#!`. Use it for every fragment of a script except the
  * first, because only the first can start with a shebang line.
  */
-function compactPart(text: string): Compact {
+function compactFragment(text: string): CompactText {
   const { text: rest, indices } = compact(`x${text}`);
   return { text: rest.slice(1), indices: indices.slice(1).map((index) => index - 1) };
 }
@@ -81,8 +81,8 @@ function compactPart(text: string): Compact {
 export function matchReceivedScript(
   pattern: Pattern,
   sent: string,
-  { text, indices }: Compact,
-): SentLines | undefined {
+  { text, indices }: CompactText,
+): OriginsByLine | undefined {
   const found = matchCharacters(pattern, text);
   if (found === undefined) return undefined;
   const lines = new Map<number, { file: string; line: number }>();
@@ -92,7 +92,7 @@ export function matchReceivedScript(
     const place = found[i];
     if (place === undefined || lines.has(line)) continue;
     const [piece, index] = place;
-    const { file, line: own } = piece.file.placeOf(offsetIn(piece, index));
+    const { file, line: own } = piece.file.positionOf(indexToFileOffset(piece, index));
     lines.set(line, { file, line: own });
   }
   return lines;
@@ -102,20 +102,20 @@ export function matchReceivedScript(
 function matchCharacters(
   { runs, isOpenAtStart, isOpenAtEnd }: Pattern,
   text: string,
-): readonly (readonly [ConstantPiece, number] | undefined)[] | undefined {
+): readonly (readonly [ConstantFragment, number] | undefined)[] | undefined {
   const isWhole = runs.length === 1 && !isOpenAtStart && !isOpenAtEnd;
   const [first] = runs;
   if (first === undefined) return undefined;
-  if (isWhole) return first.text === text ? first.places : undefined;
+  if (isWhole) return first.text === text ? first.origins : undefined;
   if (runs.reduce((sum, run) => sum + run.text.length, 0) < MIN_CONSTANT_LENGTH) return undefined;
-  const places: (readonly [ConstantPiece, number] | undefined)[] = new Array(text.length);
+  const places: (readonly [ConstantFragment, number] | undefined)[] = new Array(text.length);
   let from = 0;
   for (const [i, run] of runs.entries()) {
     const isLast = i === runs.length - 1 && !isOpenAtEnd;
     const at = isLast ? text.length - run.text.length : text.indexOf(run.text, from);
     if (at < from || (i === 0 && !isOpenAtStart && at !== 0) || !text.startsWith(run.text, at))
       return undefined;
-    run.places.forEach((place, j) => {
+    run.origins.forEach((place, j) => {
       places[at + j] = place;
     });
     from = at + run.text.length;

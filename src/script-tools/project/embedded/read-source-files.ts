@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
 import { languageOf } from './host-language.ts';
-import { scriptFinder } from './script-text.ts';
+import { createScriptFinder } from './script-text.ts';
 import { SourceModule, type SourceModules } from './source-file.ts';
 
 /** Whether a file is application source code, judging by its extension. */
@@ -26,7 +26,7 @@ export function readEmbeddedScripts(
   language?: string,
 ): readonly EmbeddedScript[] {
   const scripts = readWithLuaFiles(files, programs, language);
-  return scripts.filter(({ pieces }) => pieces.some(({ file }) => files.has(file.path)));
+  return scripts.filter(({ fragments }) => fragments.some(({ file }) => files.has(file.path)));
 }
 
 /** Like `readEmbeddedScripts`, but includes the scripts that consist only of imported files. */
@@ -44,11 +44,11 @@ export function readWithLuaFiles(
   // Many files share a name such as types.ts, so resolve each candidate import to see which file it really is.
   const isUser = ({ file }: SourceModule): boolean =>
     [...file.source.matchAll(imports)].some(({ 1: path }) => {
-      const imported = programs.imported(file, path as string);
+      const imported = programs.resolveImport(file, path as string);
       return imported instanceof SourceModule && imported.mayHaveScript;
     }) || /\.lua['"`?]/.test(file.source);
   const users = read.filter((program) => !program.mayHaveScript && isUser(program));
-  return collectEmbeddedScripts([...withScripts, ...users].flatMap(scriptFinder(programs)), programs);
+  return collectEmbeddedScripts([...withScripts, ...users].flatMap(createScriptFinder(programs)), programs);
 }
 
 /** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
-import { readAsText, type TextOf } from '../file/read-text.ts';
+import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
 import { type Declarations, findDeclarations } from './declaration.ts';
-import { languageOf, readForeignTokens } from './host-language.ts';
+import { languageOf, readHostLanguageTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
@@ -14,7 +14,7 @@ import { readTokens, type Token } from './token.ts';
  * below, because a plain search is ten times as fast.
  */
 const SCRIPT_KEYWORDS = ['redis', 'server', '#!lua', 'KEYS', 'ARGV'];
-const MAY_HAVE_SCRIPT = /\b(?:redis|server)\s*\.\s*p?call\b|#!lua\b|\bKEYS\s*\[|\bARGV\b/;
+const SCRIPT_HINT_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b|#!lua\b|\bKEYS\s*\[|\bARGV\b/;
 
 export class SourceModule {
   readonly file: SourceFile;
@@ -34,7 +34,7 @@ export class SourceModule {
     this.#tokens ??=
       this.#language === undefined
         ? readTokens(source, !/\.[cm]?ts$/.test(path))
-        : readForeignTokens(source, this.#language);
+        : readHostLanguageTokens(source, this.#language);
     return this.#tokens;
   }
 
@@ -45,7 +45,7 @@ export class SourceModule {
   get mayHaveScript(): boolean {
     const { source } = this.file;
     this.#mayHaveScript ??=
-      SCRIPT_KEYWORDS.some((word) => source.includes(word)) && MAY_HAVE_SCRIPT.test(source);
+      SCRIPT_KEYWORDS.some((word) => source.includes(word)) && SCRIPT_HINT_PATTERN.test(source);
     return this.#mayHaveScript;
   }
 }
@@ -55,13 +55,13 @@ const IMPORT_SUFFIXES = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts
 
 export class SourceModules {
   readonly #root: string;
-  readonly #textOf: TextOf;
+  readonly #textOf: EditorTextLookup;
   readonly #aliases: ImportAliases;
-  readonly #read = new Map<string, SourceModule | SourceFile | undefined>();
-  readonly #imported = new Map<string, SourceModule | SourceFile | undefined>();
+  readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
+  readonly #resolvedImports = new Map<string, SourceModule | SourceFile | undefined>();
 
   /** Paths are relative to `root`. `textOf` supplies the contents of files that are open in an editor. */
-  constructor(root: string, textOf: TextOf = () => undefined) {
+  constructor(root: string, textOf: EditorTextLookup = () => undefined) {
     this.#root = root;
     this.#textOf = textOf;
     this.#aliases = new ImportAliases(root);
@@ -70,37 +70,37 @@ export class SourceModules {
   /** Registers a source file whose text is already known. */
   add(path: string, source: string, language?: string): SourceModule {
     const program = new SourceModule(new SourceFile(path, source), language);
-    this.#read.set(path, program);
+    this.#filesByPath.set(path, program);
     return program;
   }
 
   /** Returns a source file that has already been loaded. */
-  at(path: string): SourceModule | undefined {
-    const known = this.#read.get(path);
+  get(path: string): SourceModule | undefined {
+    const known = this.#filesByPath.get(path);
     return known instanceof SourceModule ? known : undefined;
   }
 
   /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
-  imported(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
+  resolveImport(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
     const path = name.replace(/\?.*$/, '');
     const directory = dirname(from.path);
     if (path.startsWith('.')) return this.#fileAt(join(directory, path));
     const key = `${directory}\0${path}`;
-    if (!this.#imported.has(key)) {
+    if (!this.#resolvedImports.has(key)) {
       // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
       // and its scripts would be counted twice.
       const paths = this.#aliases
-        .pathsOf(path, directory)
+        .candidatePaths(path, directory)
         .map((each) => (isAbsolute(directory) ? resolve(this.#root, each) : each));
-      this.#imported.set(key, paths.map((each) => this.#fileAt(each)).find(Boolean));
+      this.#resolvedImports.set(key, paths.map((each) => this.#fileAt(each)).find(Boolean));
     }
-    return this.#imported.get(key);
+    return this.#resolvedImports.get(key);
   }
 
   #fileAt(path: string): SourceModule | SourceFile | undefined {
     const wanted = path.replaceAll('\\', '/');
-    if (!this.#imported.has(wanted)) this.#imported.set(wanted, this.#find(wanted));
-    return this.#imported.get(wanted);
+    if (!this.#resolvedImports.has(wanted)) this.#resolvedImports.set(wanted, this.#find(wanted));
+    return this.#resolvedImports.get(wanted);
   }
 
   #find(wanted: string): SourceModule | SourceFile | undefined {
@@ -114,22 +114,22 @@ export class SourceModules {
   }
 
   #exists(path: string): boolean {
-    if (this.#read.has(path) || this.#textOf(path) !== undefined) return true;
+    if (this.#filesByPath.has(path) || this.#textOf(path) !== undefined) return true;
     return /\.\w+$/.test(path) && existsSync(resolve(this.#root, path));
   }
 
   #open(path: string): SourceModule | SourceFile | undefined {
-    if (this.#read.has(path)) return this.#read.get(path);
+    if (this.#filesByPath.has(path)) return this.#filesByPath.get(path);
     let read: SourceModule | SourceFile | undefined;
     try {
-      const source = this.#textOf(path) ?? readAsText(readFileSync(resolve(this.#root, path)));
+      const source = this.#textOf(path) ?? decodeToString(readFileSync(resolve(this.#root, path)));
       read = isJavaScriptFile(path)
         ? new SourceModule(new SourceFile(path, source))
         : new SourceFile(path, source);
     } catch {
       // The path is a directory or can't be read, so its contents stay unknown.
     }
-    this.#read.set(path, read);
+    this.#filesByPath.set(path, read);
     return read;
   }
 }

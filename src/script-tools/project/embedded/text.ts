@@ -18,14 +18,14 @@ export class SourceFile {
   readonly path: string;
   readonly source: string;
   /** The start offset of each line, computed on first use. */
-  #lines: readonly number[] | undefined;
+  #cachedLineStarts: readonly number[] | undefined;
 
   constructor(path: string, source: string) {
     this.path = path;
     this.source = source;
   }
 
-  placeOf(offset: number): FilePlace {
+  positionOf(offset: number): FilePlace {
     const lines = this.#lineStarts();
     const index = Math.max(
       0,
@@ -39,7 +39,10 @@ export class SourceFile {
   }
 
   #lineStarts(): readonly number[] {
-    return (this.#lines ??= [0, ...[...this.source.matchAll(/\n/g)].map(({ index }) => index + 1)]);
+    return (this.#cachedLineStarts ??= [
+      0,
+      ...[...this.source.matchAll(/\n/g)].map(({ index }) => index + 1),
+    ]);
   }
 }
 
@@ -61,7 +64,7 @@ export function findLastAtOrBefore<Part>(
   return low - 1;
 }
 
-export interface ConstantPiece {
+export interface ConstantFragment {
   readonly kind: 'known';
   readonly value: string;
   readonly file: SourceFile;
@@ -73,11 +76,11 @@ export interface ConstantPiece {
    */
   readonly offsets?: readonly number[];
   /** Set if this piece is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
-  readonly mayDiffer?: boolean;
+  readonly isGuess?: boolean;
 }
 
 /** A piece whose value is only known at run time. */
-export interface DynamicPiece {
+export interface DynamicFragment {
   readonly kind: 'unknown';
   /** The source code of the expression. */
   readonly expression: string;
@@ -85,9 +88,10 @@ export interface DynamicPiece {
   readonly offset: number;
 }
 
-export type Piece = ConstantPiece | DynamicPiece;
+export type Fragment = ConstantFragment | DynamicFragment;
 
-const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|u\{([\da-fA-F]+)\}|(\r?\n)|([0-7]{1,3})|([\s\S]))/y;
+const ESCAPE_PATTERN =
+  /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|u\{([\da-fA-F]+)\}|(\r?\n)|([0-7]{1,3})|([\s\S]))/y;
 const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',
   t: '\t',
@@ -101,18 +105,18 @@ const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
  * Decodes the contents of a string literal, and converts CRLF to LF. JavaScript does that even in a raw string, and so
  * do most other languages. To Lua, the two line endings are the same.
  */
-export function readSpan(
+export function decodeStringLiteral(
   file: SourceFile,
   { start, end }: { readonly start: number; readonly end: number },
   isRaw: boolean,
-): ConstantPiece {
+): ConstantFragment {
   const raw = file.source.slice(start, end);
   if (!raw.includes('\r\n') && (isRaw || !raw.includes('\\')))
     return { kind: 'known', value: raw, file, start };
   const value: string[] = [];
   const offsets: number[] = [];
   for (let at = start; at < end; ) {
-    const text = characterAt(file.source, at, isRaw);
+    const text = decodeCharacterAt(file.source, at, isRaw);
     for (let i = 0; i < text.value.length; i++) {
       value.push(text.value[i] as string);
       offsets.push(at);
@@ -126,7 +130,7 @@ export function readSpan(
  * Converts an index in a piece's value to a file offset. An index past the last character gives the offset at which the
  * piece ends.
  */
-export function offsetIn({ start, offsets, value }: ConstantPiece, index: number): number {
+export function indexToFileOffset({ start, offsets, value }: ConstantFragment, index: number): number {
   const at = Math.min(index, value.length);
   return offsets?.[at] ?? start + at;
 }
@@ -135,8 +139,8 @@ export function offsetIn({ start, offsets, value }: ConstantPiece, index: number
  * Converts a file position to an index in a piece's value, or returns undefined if the position is outside the piece.
  * The position at which the piece ends gives the value's length.
  */
-export function indexIn(
-  { file, start, offsets, value }: ConstantPiece,
+export function filePositionToIndex(
+  { file, start, offsets, value }: ConstantFragment,
   place: FilePlace,
 ): number | undefined {
   const offset = file.path === place.file ? file.offsetOf(place) : -1;
@@ -146,14 +150,14 @@ export function indexIn(
 }
 
 /** Decodes one character or escape sequence, and returns its value and its length in the source. */
-function characterAt(
+function decodeCharacterAt(
   source: string,
   at: number,
   isRaw: boolean,
 ): { readonly value: string; readonly length: number } {
   if (source.startsWith('\r\n', at)) return { value: '\n', length: 2 };
-  ESCAPE.lastIndex = at;
-  const found = !isRaw && source[at] === '\\' ? ESCAPE.exec(source) : null;
+  ESCAPE_PATTERN.lastIndex = at;
+  const found = !isRaw && source[at] === '\\' ? ESCAPE_PATTERN.exec(source) : null;
   if (found === null) return { value: source[at] as string, length: 1 };
   const [{ length }, byte, unit, point, lineEnd, octal, letter = ''] = found;
   if (lineEnd !== undefined) return { value: '', length };

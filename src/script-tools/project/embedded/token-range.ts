@@ -5,7 +5,7 @@ import type { Token } from './token.ts';
 /** Returns the index after the bracket that closes the one at `open`. */
 export function afterClosingBracket(tokens: readonly Token[], open: number): number {
   const token = tokens[open];
-  return (token?.kind === 'mark' ? token.after : undefined) ?? tokens.length;
+  return (token?.kind === 'mark' ? token.indexAfterClose : undefined) ?? tokens.length;
 }
 
 /** Returns the index of the comma that ends a list item, or `end` for the last item. */
@@ -41,7 +41,7 @@ function endsValue(token: Token | undefined): boolean {
 }
 
 /** Returns the index after a type, such as the one that follows `as`. */
-export function afterType(tokens: readonly Token[], start: number): number {
+export function skipType(tokens: readonly Token[], start: number): number {
   for (let i = start; i < tokens.length; i++) {
     const text = textOf(tokens[i]);
     if (text === '(' || text === '[' || text === '{') i = afterClosingBracket(tokens, i) - 1;
@@ -61,7 +61,7 @@ export function parametersIn(tokens: readonly Token[], open: number, end: number
  * Returns the index of the opening bracket that encloses a token, or that matches it if the token is a closing bracket.
  * Returns -1 if there is none among the previous `maxTokens` tokens.
  */
-export function findEnclosing(tokens: readonly Token[], index: number, maxTokens = index): number {
+export function findEnclosingBracket(tokens: readonly Token[], index: number, maxTokens = index): number {
   for (let open = index - 1; open >= Math.max(0, index - maxTokens); open--) {
     const text = textOf(tokens[open]);
     if ((text === '(' || text === '[' || text === '{') && afterClosingBracket(tokens, open) > index)

@@ -10,7 +10,7 @@ export interface PlainToken {
   readonly start: number;
   readonly end: number;
   /** For an opening bracket: the index of the token after the matching closing bracket. */
-  readonly after?: number;
+  readonly indexAfterClose?: number;
 }
 
 export interface StringToken {
@@ -49,10 +49,10 @@ export function readTokens(source: string, mayHaveJsx = false): readonly Token[]
 }
 
 /** The tokens of the file, or of one `${…}` in a template. */
-interface Level {
+interface NestingLevel {
   readonly tokens: Token[];
   /** The indexes of the open brackets. */
-  readonly open: number[];
+  readonly openBrackets: number[];
   /** The template literal that contains this `${…}` expression. */
   readonly template?: { readonly start: number; readonly parts: (Span | readonly Token[])[] };
 }
@@ -64,8 +64,8 @@ class TokenReader {
    */
   isJsxIntact = true;
   readonly #source: string;
-  readonly #outer: Level[] = [];
-  #level: Level = { tokens: [], open: [] };
+  readonly #outerLevels: NestingLevel[] = [];
+  #level: NestingLevel = { tokens: [], openBrackets: [] };
 
   constructor(source: string) {
     this.#source = source;
@@ -78,7 +78,7 @@ class TokenReader {
       this.#add(token, start, end);
       start = end;
     }
-    return (this.#outer[0] ?? this.#level).tokens;
+    return (this.#outerLevels[0] ?? this.#level).tokens;
   }
 
   #add(token: JsToken | JSXToken, start: number, end: number): void {
@@ -102,19 +102,19 @@ class TokenReader {
         break;
       case 'StringLiteral':
       case 'NoSubstitutionTemplate':
-        if (token.closed) this.#string({ start, end }, [{ start: start + 1, end: end - 1 }]);
+        if (token.closed) this.#addString({ start, end }, [{ start: start + 1, end: end - 1 }]);
         break;
       case 'TemplateHead':
-        this.#outer.push(this.#level);
+        this.#outerLevels.push(this.#level);
         this.#level = {
           tokens: [],
-          open: [],
+          openBrackets: [],
           template: { start, parts: [{ start: start + 1, end: end - 2 }] },
         };
         break;
       case 'TemplateMiddle':
         this.#level.template?.parts.push(this.#level.tokens, { start: start + 1, end: end - 2 });
-        this.#level = { ...this.#level, tokens: [], open: [] };
+        this.#level = { ...this.#level, tokens: [], openBrackets: [] };
         break;
       case 'TemplateTail':
         this.#endTemplate({ start: start + 1, end: end - 1 });
@@ -126,24 +126,25 @@ class TokenReader {
   }
 
   #addPunctuation(text: string, start: number): void {
-    const { tokens, open } = this.#level;
-    if (text === '(' || text === '[' || text === '{') open.push(tokens.length);
+    const { tokens, openBrackets } = this.#level;
+    if (text === '(' || text === '[' || text === '{') openBrackets.push(tokens.length);
     else if (text === ')' || text === ']' || text === '}') {
-      const index = open.pop();
-      if (index !== undefined) tokens[index] = { ...(tokens[index] as PlainToken), after: tokens.length + 1 };
+      const index = openBrackets.pop();
+      if (index !== undefined)
+        tokens[index] = { ...(tokens[index] as PlainToken), indexAfterClose: tokens.length + 1 };
     }
     tokens.push({ kind: 'mark', text, start, end: start + text.length });
   }
 
   #endTemplate(last: Span): void {
     const { template, tokens } = this.#level;
-    const outer = this.#outer.pop();
+    const outer = this.#outerLevels.pop();
     if (template === undefined || outer === undefined) return;
     this.#level = outer;
-    this.#string({ start: template.start, end: last.end + 1 }, [...template.parts, tokens, last]);
+    this.#addString({ start: template.start, end: last.end + 1 }, [...template.parts, tokens, last]);
   }
 
-  #string({ start, end }: Span, parts: StringToken['parts']): void {
+  #addString({ start, end }: Span, parts: StringToken['parts']): void {
     const isRaw =
       this.#source[start] === '`' &&
       /String\.raw\s*$/.test(this.#source.slice(Math.max(0, start - 20), start));

@@ -32,14 +32,14 @@ interface Package {
 
 export class FileLinter {
   readonly #packages = new Map<string, Package>();
-  readonly #seen = new Set<string>();
+  readonly #lintedFiles = new Set<string>();
 
   /** @throws Error if `tidelock.lint.json` is invalid */
   lint(filename: string, text: string): readonly Problem[] {
     const path = resolve(filename).replaceAll('\\', '/');
     // ESLint doesn't say when a run starts, but it lints each file once per run. An editor keeps us loaded for hours.
-    if (this.#seen.has(path)) for (const cache of [this.#seen, this.#packages]) cache.clear();
-    this.#seen.add(path);
+    if (this.#lintedFiles.has(path)) for (const cache of [this.#lintedFiles, this.#packages]) cache.clear();
+    this.#lintedFiles.add(path);
     const root = findPackage(dirname(path)) ?? dirname(path);
     const found = this.#packages.get(root) ?? { linters: new Linters({}, root) };
     this.#packages.set(root, found);
@@ -62,7 +62,7 @@ export class FileLinter {
         suggestions: [],
       }),
     );
-    return [...unread, ...diagnostics.map((each) => problemOf(each, file))];
+    return [...unread, ...diagnostics.map((each) => toProblem(each, file))];
   }
 }
 
@@ -71,7 +71,7 @@ function findPackage(directory: string): string | undefined {
   return dirname(directory) === directory ? undefined : findPackage(dirname(directory));
 }
 
-function problemOf(diagnostic: FileDiagnostic, file: SourceFile): Problem {
+function toProblem(diagnostic: FileDiagnostic, file: SourceFile): Problem {
   const { severity, rule, message, line, column } = diagnostic;
   const endColumn = endColumnOf(diagnostic, file.source.split('\n'));
   return {

@@ -21,7 +21,7 @@ interface RuleContext {
   report(problem: object): void;
 }
 
-const RULES: Readonly<Record<Severity, string>> = { error: 'errors', warning: 'warnings' };
+const RULE_NAME_BY_SEVERITY: Readonly<Record<Severity, string>> = { error: 'errors', warning: 'warnings' };
 
 export function createPlugin(): EslintPlugin {
   const linter = new FileLinter();
@@ -35,7 +35,10 @@ export function createPlugin(): EslintPlugin {
   const recommended: { readonly name: string; readonly [setting: string]: unknown }[] = [];
   const plugin = {
     meta: { name: 'tidelock', version: VERSION },
-    rules: { [RULES.error]: ruleFor('error', problemsIn), [RULES.warning]: ruleFor('warning', problemsIn) },
+    rules: {
+      [RULE_NAME_BY_SEVERITY.error]: createRule('error', problemsIn),
+      [RULE_NAME_BY_SEVERITY.warning]: createRule('warning', problemsIn),
+    },
     processors: { lua: luaProcessor(linter) },
     configs: { recommended },
   };
@@ -50,13 +53,13 @@ export function createPlugin(): EslintPlugin {
   return plugin;
 }
 
-function ruleFor(severity: Severity, problemsIn: (context: RuleContext) => readonly Problem[]): object {
+function createRule(severity: Severity, problemsIn: (context: RuleContext) => readonly Problem[]): object {
   return {
     meta: {
       type: 'problem',
       hasSuggestions: true,
       schema: [],
-      docs: { description: `Report tidelock's ${RULES[severity]} for Redis Lua scripts` },
+      docs: { description: `Report tidelock's ${RULE_NAME_BY_SEVERITY[severity]} for Redis Lua scripts` },
     },
     create: (context: RuleContext) => ({
       Program(): void {
@@ -91,7 +94,7 @@ function luaProcessor(linter: FileLinter): object {
       return linter.lint(filename, text).map(({ severity, ...problem }) => ({
         ...problem,
         endLine: problem.line,
-        ruleId: `tidelock/${RULES[severity]}`,
+        ruleId: `tidelock/${RULE_NAME_BY_SEVERITY[severity]}`,
         severity: severity === 'error' ? 2 : 1,
       }));
     },

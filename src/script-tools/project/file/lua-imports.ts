@@ -1,16 +1,18 @@
 /** Finds the Lua files that a source file refers to, as in `import { buy } from './buy.lua'`. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { readSource } from './read-text.ts';
+import { readSourceOrEmpty } from './read-text.ts';
 
-const REFERENCE = /(?<=['"`])\.{1,2}\/[^'"`\n]*\.lua(?=['"`?])/g;
-const IMPORT = /(?<=\b(?:from|import|require)\s*\(?\s*['"`])[^'"`\n]*\.lua(?=['"`?])/g;
-const FUNCTION_IMPORT = /\}\s*(?:from\s*|=\s*require\s*\(\s*)['"](\.{1,2}\/[^'"\n]*\.lua)['"]/g;
+const LUA_PATH_PATTERN = /(?<=['"`])\.{1,2}\/[^'"`\n]*\.lua(?=['"`?])/g;
+const LUA_IMPORT_PATTERN = /(?<=\b(?:from|import|require)\s*\(?\s*['"`])[^'"`\n]*\.lua(?=['"`?])/g;
+const NAMED_LUA_IMPORT_PATTERN = /\}\s*(?:from\s*|=\s*require\s*\(\s*)['"](\.{1,2}\/[^'"\n]*\.lua)['"]/g;
 
 /** Returns the absolute paths of the Lua files from which a source file imports typed functions by name. */
 export function typedImportsIn(path: string, source: string): readonly string[] {
   if (!source.includes('.lua')) return [];
-  return [...source.matchAll(FUNCTION_IMPORT)].map(({ 1: file = '' }) => resolve(dirname(path), file));
+  return [...source.matchAll(NAMED_LUA_IMPORT_PATTERN)].map(({ 1: file = '' }) =>
+    resolve(dirname(path), file),
+  );
 }
 
 /**
@@ -22,11 +24,11 @@ export function luaFilesIn(
   which: 'imports' | 'all',
   luaFiles: readonly string[],
 ): readonly string[] {
-  const source = readSource(path);
+  const source = readSourceOrEmpty(path);
   if (!source.includes('.lua')) return [];
   const specifiers = [
-    ...(source.match(IMPORT) ?? []),
-    ...((which === 'all' && source.match(REFERENCE)) || []),
+    ...(source.match(LUA_IMPORT_PATTERN) ?? []),
+    ...((which === 'all' && source.match(LUA_PATH_PATTERN)) || []),
   ];
   return specifiers
     .flatMap((each) => (each.startsWith('.') ? resolve(dirname(path), each) : findAliased(each, luaFiles)))

@@ -11,6 +11,6 @@ import { readText } from './read-text.ts';
  */
 export async function readScript(file: string): Promise<ExpandedScript> {
   const script = await readExpanded(file, (each) => readText(each, 'the script'));
-  for (const each of script.missing) console.error(`Warning: ${each}`);
+  for (const each of script.includeErrors) console.error(`Warning: ${each}`);
   return script;
 }

@@ -4,13 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { type ByteString, fromBuffer, fromText, isAscii, toText } from '../../../base/bytes.ts';
-import { reasonOf } from '../../../base/system-error.ts';
+import { describeSystemError } from '../../../base/system-error.ts';
 
 /**
  * Returns the current text of a file that is open in an editor, including unsaved changes, and undefined for other
  * files.
  */
-export type TextOf = (file: string) => string | undefined;
+export type EditorTextLookup = (file: string) => string | undefined;
 
 /**
  * Reads a file, or standard input for `-`. `what` describes the file in messages, as in "the script".
@@ -18,27 +18,27 @@ export type TextOf = (file: string) => string | undefined;
  * @throws Error with a one-line message if the file can't be read
  */
 export async function readText(file: string, what: string): Promise<ByteString> {
-  if (file !== '-') return readEncoded(file, what).text;
+  if (file !== '-') return readAndDecode(file, what).text;
   const content = await readStandardInput();
-  return readEncoded(file, what, () => content).text;
+  return readAndDecode(file, what, () => content).text;
 }
 
 /** Reads a script, preferring the editor's text if the file is open. */
-export function readPreferringEditor(file: string, textOf?: TextOf): ByteString {
+export function readPreferringEditor(file: string, textOf?: EditorTextLookup): ByteString {
   const open = textOf?.(file);
-  return open === undefined ? readEncoded(file, 'the script').text : fromText(open);
+  return open === undefined ? readAndDecode(file, 'the script').text : fromText(open);
 }
 
 /**
  * Reads a file, and also returns whether it needed decoding, because it has a byte-order mark or is UTF-16. Scripts are
  * small and numerous, and a round trip to Node's thread pool would take several times as long as this synchronous read.
  */
-export function readEncoded(
+export function readAndDecode(
   file: string,
   what: string,
   read: (file: string) => Buffer = readFileSync,
 ): DecodedFile {
-  const decoded = readEncodedQuietly(file, what, read);
+  const decoded = readAndDecodeQuietly(file, what, read);
   if (!isUtf8(decoded.text))
     console.error(`Warning: ${what} ${file} is not valid UTF-8, so its bytes are used unchanged.`);
   return decoded;
@@ -46,11 +46,11 @@ export function readEncoded(
 
 interface DecodedFile {
   readonly text: ByteString;
-  readonly isEncoded: boolean;
+  readonly neededDecoding: boolean;
 }
 
-/** Like `readEncoded`, but doesn't warn about invalid UTF-8. Use it for files that the user didn't ask about. */
-export function readEncodedQuietly(
+/** Like `readAndDecode`, but doesn't warn about invalid UTF-8. Use it for files that the user didn't ask about. */
+export function readAndDecodeQuietly(
   file: string,
   what: string,
   read: (file: string) => Buffer = readFileSync,
@@ -58,9 +58,9 @@ export function readEncodedQuietly(
   try {
     const content = read(file);
     const text = decodeText(content);
-    return { text, isEncoded: fromBuffer(content) !== text };
+    return { text, neededDecoding: fromBuffer(content) !== text };
   } catch (error) {
-    throw new Error(`cannot read ${what} ${file}: ${reasonOf(error)}`);
+    throw new Error(`cannot read ${what} ${file}: ${describeSystemError(error)}`);
   }
 }
 
@@ -98,7 +98,7 @@ export function decodeText(content: Buffer): ByteString {
   const head = fromBuffer(content.subarray(0, 4));
   const [mark, encoding] = BYTE_ORDER_MARKS.find(([each]) => head.startsWith(each)) ?? [
     '',
-    unmarkedEncoding(head),
+    detectEncodingWithoutBom(head),
   ];
   const body = content.subarray(mark.length);
   if (encoding === 'utf-8') return fromBuffer(body);
@@ -108,15 +108,15 @@ export function decodeText(content: Buffer): ByteString {
 }
 
 /** Decodes a file to a string. Most files are UTF-8 without a byte-order mark, and take the fast path. */
-export function readAsText(content: Buffer): string {
+export function decodeToString(content: Buffer): string {
   const [first = 0, second = 0] = content;
   return first > 0 && first < 0x80 && second > 0 ? content.utf8Slice() : toText(decodeText(content));
 }
 
 /** Reads a file that is only searched for something. A file that can't be read is treated as empty. */
-export function readSource(path: string): string {
+export function readSourceOrEmpty(path: string): string {
   try {
-    return readAsText(readFileSync(path));
+    return decodeToString(readFileSync(path));
   } catch {
     return '';
   }
@@ -126,7 +126,7 @@ export function readSource(path: string): string {
  * Detects UTF-16 without a byte-order mark. It starts with an ASCII character and a NUL, in either order, which other
  * text never does.
  */
-function unmarkedEncoding(head: ByteString): Encoding {
+function detectEncodingWithoutBom(head: ByteString): Encoding {
   if (/^[\t\n\r -~]\0(?!\0)/.test(head)) return 'utf-16le';
   return /^\0[\t\n\r -~]/.test(head) ? 'utf-16be' : 'utf-8';
 }

@@ -1,7 +1,7 @@
 /** Converts file names and Lua names to JavaScript identifiers. */
 
 /** Words that can't be used as a variable name in a generated module. */
-const RESERVED = new Set(
+const RESERVED_WORDS = new Set(
   (
     'arguments await break case catch class const continue debugger default delete do else enum eval export exports extends ' +
     'false finally for function globalThis if implements import in instanceof interface let new null package private ' +
@@ -10,7 +10,7 @@ const RESERVED = new Set(
 );
 
 /** Converts a name to an identifier. */
-export type Spelling = (name: string) => string;
+export type IdentifierConverter = (name: string) => string;
 
 /** Converts `take-token` and `TAKE_TOKEN` to `takeToken`. */
 export function toCamelCase(name: string): string {
@@ -25,7 +25,7 @@ export function toLegacyCamelCase(name: string): string {
     ? first.toLowerCase()
     : first.charAt(0).toLowerCase() + first.slice(1);
   const joined = head + rest.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('');
-  return joined === '' || /^\d/.test(joined) || RESERVED.has(joined)
+  return joined === '' || /^\d/.test(joined) || RESERVED_WORDS.has(joined)
     ? `${joined}_`.replace(/^(\d)/, '_$1')
     : joined;
 }

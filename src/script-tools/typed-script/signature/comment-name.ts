@@ -1,7 +1,7 @@
 /** Extracts parameter names from comments: `-- KEYS[1]  the bucket (a hash …)` gives the name `bucket`. */
 
 /** A longer phrase is a description, and only its beginning becomes the name. */
-const MAX_WORDS = 4;
+const MAX_NAME_WORDS = 4;
 /** Words that begin the explanatory part of a description. */
 const CONNECTIVES =
   /^(?:that|which|whose|to|for|if|when|of|in|on|at|by|with|from|as|or|and|after|before|used|must)$/i;
@@ -25,11 +25,11 @@ export function nameInComments(
   const [text = ''] = found?.[1]?.split(/ [-–—] /) ?? [];
   const words = text.match(/[\p{L}_][\p{L}\p{N}_]*/gu)?.filter((word) => !FILLERS.test(word)) ?? [];
   if (words.length === 0 || /\b(?:KEYS|ARGV)\b/.test(text)) return undefined;
-  return (words.length <= MAX_WORDS ? words : subjectOf(words)).join('_');
+  return (words.length <= MAX_NAME_WORDS ? words : shortenDescription(words)).join('_');
 }
 
 /** Shortens `number of tokens to take from the bucket` to `number of tokens`, and `time to wait for a job` to `time`. */
-function subjectOf(words: readonly string[]): readonly string[] {
+function shortenDescription(words: readonly string[]): readonly string[] {
   const end = words.findIndex((word, i) => i > 0 && CONNECTIVES.test(word) && !(i === 1 && word === 'of'));
-  return words.slice(0, end < 0 ? MAX_WORDS : Math.min(end, MAX_WORDS));
+  return words.slice(0, end < 0 ? MAX_NAME_WORDS : Math.min(end, MAX_NAME_WORDS));
 }

@@ -1,21 +1,21 @@
 /** Reads a return type that a comment declares: `-- tidelock: returns ['ok', number] | null`. */
 
-const DIRECTIVE = /--[ \t]*tidelock:[ \t]*returns\b:?([^\r\n]*)/;
+const RETURNS_DIRECTIVE_PATTERN = /--[ \t]*tidelock:[ \t]*returns\b:?([^\r\n]*)/;
 /** String literals, numbers, labels of tuple elements, names, and any other single character. */
-const TOKEN = /'[\w:. -]*'|"[\w:. -]*"|-?\d+|(?:\.\.\.)?\w+\??:|\w+|\.\.\.|\S/g;
+const TYPE_TOKEN_PATTERN = /'[\w:. -]*'|"[\w:. -]*"|-?\d+|(?:\.\.\.)?\w+\??:|\w+|\.\.\.|\S/g;
 /** The tokens that are a type by themselves. These are all that a reply can contain. */
-const SIMPLE = /^(?:string|number|null|unknown|never|-?\d+|['"].*['"])$/;
+const SIMPLE_TYPE_PATTERN = /^(?:string|number|null|unknown|never|-?\d+|['"].*['"])$/;
 
 /**
  * Returns the declared type, or undefined if the comments declare none.
  * @throws Error unless it is a valid type. TypeScript would silently treat a misspelt one in a `.d.ts` file as `any`.
  */
-export function declaredReply(comments: string): string | undefined {
-  const type = DIRECTIVE.exec(comments)?.[1]
+export function readDeclaredReplyType(comments: string): string | undefined {
+  const type = RETURNS_DIRECTIVE_PATTERN.exec(comments)?.[1]
     ?.split(/\s--\s/)[0]
     ?.trim();
   if (type === undefined) return undefined;
-  const tokens = type.match(TOKEN) ?? [];
+  const tokens = type.match(TYPE_TOKEN_PATTERN) ?? [];
   if (new TypeReader(tokens).isType()) return type;
   throw new Error(
     `cannot read the type in "tidelock: returns ${type}": use string, number, null, unknown, literals, arrays, tuples and unions, as in ['ok', number] | string[] | null`,
@@ -31,24 +31,24 @@ class TypeReader {
   }
 
   isType(): boolean {
-    return this.#union() && this.#tokens.length === 0;
+    return this.#parseUnion() && this.#tokens.length === 0;
   }
 
-  #union(): boolean {
+  #parseUnion(): boolean {
     do {
-      if (!this.#primary()) return false;
+      if (!this.#parsePrimary()) return false;
       while (this.#skip('[')) if (!this.#skip(']')) return false;
     } while (this.#skip('|'));
     return true;
   }
 
-  #primary(): boolean {
-    if (this.#skip('(')) return this.#union() && this.#skip(')');
-    if (!this.#skip('[')) return SIMPLE.test(this.#tokens.shift() ?? '');
+  #parsePrimary(): boolean {
+    if (this.#skip('(')) return this.#parseUnion() && this.#skip(')');
+    if (!this.#skip('[')) return SIMPLE_TYPE_PATTERN.test(this.#tokens.shift() ?? '');
     if (this.#skip(']')) return true;
     do {
       if (this.#tokens[0]?.endsWith(':') || this.#tokens[0] === '...') this.#tokens.shift();
-      if (!this.#union()) return false;
+      if (!this.#parseUnion()) return false;
       this.#skip('?');
     } while (this.#skip(','));
     return this.#skip(']');

@@ -1,8 +1,15 @@
 /** Infers a script's parameters from how it uses KEYS and ARGV: their names, their types and which are optional. */
-import type { Assignment, Block, Expression, Local, Operation, Variable } from '../../lint/syntax/tree.ts';
+import type {
+  Assignment,
+  BinaryOperation,
+  Block,
+  Expression,
+  Local,
+  Variable,
+} from '../../lint/syntax/tree.ts';
 import { type Node, walk } from '../../lint/syntax/walk.ts';
 
-export type List = 'KEYS' | 'ARGV';
+export type ListName = 'KEYS' | 'ARGV';
 
 export interface ParameterFacts {
   /** The name of the first variable or table field that this key or argument is assigned to. */
@@ -10,14 +17,14 @@ export interface ParameterFacts {
   /** Whether the script converts the value to a number. */
   isNumber: boolean;
   /** Whether the value may be a non-numeric string, such as `''` or `+inf`. */
-  isText: boolean;
+  mayBeNonNumeric: boolean;
   /** Whether the script handles the value being missing. */
   isOptional: boolean;
 }
 
 /** The element of KEYS or ARGV that an expression derives from. */
-interface Use extends Partial<Omit<ParameterFacts, 'name'>> {
-  readonly list: List;
+interface ParameterUse extends Partial<Omit<ParameterFacts, 'name'>> {
+  readonly list: ListName;
   readonly position: number;
   /**
    * Set if the expression is the result of a function such as `cjson.decode` or `tostring`. Testing that result doesn't
@@ -27,20 +34,20 @@ interface Use extends Partial<Omit<ParameterFacts, 'name'>> {
 }
 
 export class ParameterUses {
-  readonly #found = new Map<string, ParameterFacts>();
+  readonly #factsByParameter = new Map<string, ParameterFacts>();
   /** The variables that hold an element of KEYS or ARGV. */
-  readonly #variables = new Map<Variable, Use>();
+  readonly #useByVariable = new Map<Variable, ParameterUse>();
   /** Nodes that were already handled as part of their parent. */
-  readonly #handled = new Set<Expression>();
-  readonly #counts = { KEYS: 0, ARGV: 0 };
+  readonly #handledNodes = new Set<Expression>();
+  readonly #highestIndexes = { KEYS: 0, ARGV: 0 };
   /**
    * For KEYS and ARGV, the index from which elements are optional because the script checks the length, as in `#ARGV >
    * 2`.
    */
   readonly #optionalFrom = { KEYS: Number.POSITIVE_INFINITY, ARGV: Number.POSITIVE_INFINITY };
-  readonly #whole = new Set<List>();
+  readonly #dynamicallyUsedLists = new Set<ListName>();
 
-  readonly #listOf: ListOf;
+  readonly #listOf: ListResolver;
 
   /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
   constructor(block: Block, parameters?: readonly Variable[]) {
@@ -48,114 +55,121 @@ export class ParameterUses {
     walk(block, (node) => this.#visit(node));
   }
 
-  at(list: List, position: number): ParameterFacts {
-    const found = this.#entry(list, position);
+  factsAt(list: ListName, position: number): ParameterFacts {
+    const found = this.#getOrCreateFacts(list, position);
     const isOptional = found.isOptional || position >= this.#optionalFrom[list];
     // If the script also uses KEYS or ARGV as a whole, an optional element may be the first of a variadic list with
     // mixed types, so don't restrict it to numbers.
-    return { ...found, isOptional, isText: found.isText || (isOptional && this.#whole.has(list)) };
+    return {
+      ...found,
+      isOptional,
+      mayBeNonNumeric: found.mayBeNonNumeric || (isOptional && this.#dynamicallyUsedLists.has(list)),
+    };
   }
 
   /** Returns the highest constant index that the script uses. */
-  count(list: List): number {
-    return this.#counts[list];
+  highestIndex(list: ListName): number {
+    return this.#highestIndexes[list];
   }
 
   /** Whether the script uses the list as a whole or with a non-constant index. */
-  isWhole(list: List): boolean {
-    return this.#whole.has(list);
+  isUsedDynamically(list: ListName): boolean {
+    return this.#dynamicallyUsedLists.has(list);
   }
 
   /** Returns the position of the argument that an expression stands for, directly or through a variable. */
-  argumentIn(e: Expression): number | undefined {
-    const use = this.#use(e);
+  argumentPositionOf(e: Expression): number | undefined {
+    const use = this.#resolveUse(e);
     return use?.list === 'ARGV' ? use.position : undefined;
   }
 
-  #entry(list: List, position: number): ParameterFacts {
+  #getOrCreateFacts(list: ListName, position: number): ParameterFacts {
     const key = `${list}[${position}]`;
-    let found = this.#found.get(key);
+    let found = this.#factsByParameter.get(key);
     if (found === undefined) {
-      found = { name: undefined, isNumber: false, isText: false, isOptional: false };
-      this.#found.set(key, found);
+      found = { name: undefined, isNumber: false, mayBeNonNumeric: false, isOptional: false };
+      this.#factsByParameter.set(key, found);
     }
     return found;
   }
 
   #visit(node: Node): void {
     if (node.kind === undefined) {
-      if ('condition' in node) this.#test(node.condition, onlyAborts(node.block));
-    } else if (node.kind === 'local') this.#local(node);
-    else if (node.kind === 'assignment') this.#assign(node);
-    else if (!('call' in node)) this.#expression(node as Expression);
+      if ('condition' in node) this.#visitCondition(node.condition, onlyAborts(node.block));
+    } else if (node.kind === 'local') this.#visitLocal(node);
+    else if (node.kind === 'assignment') this.#visitAssignment(node);
+    else if (!('call' in node)) this.#visitExpression(node as Expression);
   }
 
-  #expression(e: Expression): void {
-    if (e.kind === 'name' && !this.#handled.has(e)) this.#useWhole(e);
-    if (e.kind === 'index' && e.key.kind === 'number') this.#handled.add(e.object);
-    if (e.kind === 'unary' && e.operator === '#') this.#handled.add(e.operand);
-    const use = this.#use(e);
-    if (use !== undefined) this.#add(use);
-    if (e.kind === 'table') for (const { key, value } of e.items) this.#field(value, key);
+  #visitExpression(e: Expression): void {
+    if (e.kind === 'name' && !this.#handledNodes.has(e)) this.#recordDynamicUse(e);
+    if (e.kind === 'index' && e.key.kind === 'number') this.#handledNodes.add(e.object);
+    if (e.kind === 'unary' && e.operator === '#') this.#handledNodes.add(e.operand);
+    const use = this.#resolveUse(e);
+    if (use !== undefined) this.#recordUse(use);
+    if (e.kind === 'table') for (const { key, value } of e.items) this.#nameAfterField(value, key);
     if (e.kind !== 'binary') return;
-    if (e.operator === 'and') this.#test(e.left, false);
-    if ((e.operator === '==' || e.operator === '~=') && !this.#handled.has(e)) {
-      this.#compare(e.left, e.right);
-      this.#compare(e.right, e.left);
+    if (e.operator === 'and') this.#visitCondition(e.left, false);
+    if ((e.operator === '==' || e.operator === '~=') && !this.#handledNodes.has(e)) {
+      this.#visitComparison(e.left, e.right);
+      this.#visitComparison(e.right, e.left);
     }
   }
 
-  #useWhole(e: Expression): void {
+  #recordDynamicUse(e: Expression): void {
     const list = this.#listOf(e);
-    if (list !== undefined) this.#whole.add(list);
+    if (list !== undefined) this.#dynamicallyUsedLists.add(list);
   }
 
-  #compare(e: Expression, other: Expression): void {
-    const use = isNonNumericString(other) ? this.#use(e) : undefined;
-    if (use !== undefined && !use.isNumber && !use.isDecoded) this.#add({ ...use, isText: true });
+  #visitComparison(e: Expression, other: Expression): void {
+    const use = isNonNumericString(other) ? this.#resolveUse(e) : undefined;
+    if (use !== undefined && !use.isNumber && !use.isDecoded)
+      this.#recordUse({ ...use, mayBeNonNumeric: true });
   }
 
-  #add({ list, position, isNumber, isText, isOptional }: Use): ParameterFacts {
-    const found = this.#entry(list, position);
+  #recordUse({ list, position, isNumber, mayBeNonNumeric, isOptional }: ParameterUse): ParameterFacts {
+    const found = this.#getOrCreateFacts(list, position);
     found.isNumber ||= isNumber === true;
-    found.isText ||= isText === true;
+    found.mayBeNonNumeric ||= mayBeNonNumeric === true;
     found.isOptional ||= isOptional === true;
-    this.#counts[list] = Math.max(this.#counts[list], position);
+    this.#highestIndexes[list] = Math.max(this.#highestIndexes[list], position);
     return found;
   }
 
-  #local({ variables, values }: Local): void {
-    for (const [i, variable] of variables.entries()) this.#name(variable, values[i] && this.#use(values[i]));
-    const rest = unpacked(values.at(-1), this.#listOf);
+  #visitLocal({ variables, values }: Local): void {
+    for (const [i, variable] of variables.entries())
+      this.#nameAfterVariable(variable, values[i] && this.#resolveUse(values[i]));
+    const rest = matchUnpackCall(values.at(-1), this.#listOf);
     if (rest === undefined) return;
-    this.#handled.add(rest.node);
+    this.#handledNodes.add(rest.node);
     for (const [i, variable] of variables.slice(values.length - 1).entries())
-      this.#name(variable, { list: rest.list, position: rest.from + i });
+      this.#nameAfterVariable(variable, { list: rest.list, position: rest.from + i });
   }
 
   /** Names an element after the table field that it is stored in, as in `{ id = ARGV[1] }`. */
-  #field(value: Expression, key: Expression | undefined): void {
-    const use = this.#use(value);
-    if (use !== undefined && key?.kind === 'string') this.#add(use).name ??= key.value;
+  #nameAfterField(value: Expression, key: Expression | undefined): void {
+    const use = this.#resolveUse(value);
+    if (use !== undefined && key?.kind === 'string') this.#recordUse(use).name ??= key.value;
   }
 
-  #name(variable: Variable, use: Use | undefined): void {
+  #nameAfterVariable(variable: Variable, use: ParameterUse | undefined): void {
     if (use === undefined) return;
-    this.#variables.set(variable, use);
-    this.#add(use).name ??= variable.name;
+    this.#useByVariable.set(variable, use);
+    this.#recordUse(use).name ??= variable.name;
   }
 
   /**
    * Tracks reassignments. The variable still refers to the same argument after `ttl = tonumber(ttl)`, or after a
    * default such as `ttl = 60`.
    */
-  #assign({ targets, values }: Assignment): void {
+  #visitAssignment({ targets, values }: Assignment): void {
     for (const [i, target] of targets.entries()) {
       const value = values[i];
       if (target.kind !== 'name' || target.variable === undefined) continue;
-      const use = value && this.#use(value);
-      if (use !== undefined) this.#variables.set(target.variable, use);
-      else if (value === undefined || !CONSTANTS.has(value.kind)) this.#variables.delete(target.variable);
+      const use = value && this.#resolveUse(value);
+      if (use !== undefined) this.#useByVariable.set(target.variable, use);
+      else if (value === undefined || !CONSTANT_KINDS.has(value.kind))
+        this.#useByVariable.delete(target.variable);
     }
   }
 
@@ -164,34 +178,35 @@ export class ParameterUses {
    * element is missing. `aborts` is true if the branch that the condition guards aborts the script. `isNegated` is true
    * if the condition holds when the element is missing.
    */
-  #test(e: Expression, aborts: boolean, isNegated = false): void {
-    if (e.kind === 'group') this.#test(e.inner, aborts, isNegated);
-    else if (e.kind === 'unary' && e.operator === 'not') this.#test(e.operand, aborts, !isNegated);
-    else if (e.kind === 'binary') this.#testBoth(e, aborts, isNegated);
+  #visitCondition(e: Expression, aborts: boolean, isNegated = false): void {
+    if (e.kind === 'group') this.#visitCondition(e.inner, aborts, isNegated);
+    else if (e.kind === 'unary' && e.operator === 'not') this.#visitCondition(e.operand, aborts, !isNegated);
+    else if (e.kind === 'binary') this.#visitLogicalCondition(e, aborts, isNegated);
     else {
-      const use = this.#use(e);
+      const use = this.#resolveUse(e);
       if (use === undefined || use.isDecoded || (isNegated && aborts)) return;
       // `if tonumber(ARGV[1]) then` tests whether the argument is numeric as well as present, so the script accepts any
       // string for it.
-      this.#add({ ...use, isOptional: true, isText: e.kind === 'call' });
+      this.#recordUse({ ...use, isOptional: true, mayBeNonNumeric: e.kind === 'call' });
     }
   }
 
-  #testBoth(e: Operation, aborts: boolean, isNegated: boolean): void {
+  #visitLogicalCondition(e: BinaryOperation, aborts: boolean, isNegated: boolean): void {
     const { operator, left, right } = e;
     if (operator === 'and' || operator === 'or') {
-      this.#test(left, aborts, isNegated);
-      this.#test(right, aborts, isNegated);
-    } else if (operator !== '==' && operator !== '~=') this.#testLength(e, aborts, isNegated);
-    else if (right.kind === 'nil') this.#test(left, aborts, isNegated !== (operator === '=='));
+      this.#visitCondition(left, aborts, isNegated);
+      this.#visitCondition(right, aborts, isNegated);
+    } else if (operator !== '==' && operator !== '~=') this.#visitLengthCheck(e, aborts, isNegated);
+    else if (right.kind === 'nil') this.#visitCondition(left, aborts, isNegated !== (operator === '=='));
     // A check such as `if limit == '' then return … end` only rejects that string as invalid. It doesn't show that the
     // script accepts strings, so the argument can still be typed as a number.
-    else if (aborts && isNonNumericString(right) && isNegated === (operator === '~=')) this.#handled.add(e);
-    else this.#testLength(e, aborts, isNegated);
+    else if (aborts && isNonNumericString(right) && isNegated === (operator === '~='))
+      this.#handledNodes.add(e);
+    else this.#visitLengthCheck(e, aborts, isNegated);
   }
 
   /** Handles length checks: `#ARGV > 2` makes the third and later arguments optional. */
-  #testLength({ operator, left, right }: Operation, aborts: boolean, isNegated: boolean): void {
+  #visitLengthCheck({ operator, left, right }: BinaryOperation, aborts: boolean, isNegated: boolean): void {
     const list = left.kind === 'unary' && left.operator === '#' ? this.#listOf(left.operand) : undefined;
     if (list === undefined || right.kind !== 'number') return;
     const isEmpty = right.value === 0;
@@ -201,49 +216,49 @@ export class ParameterUses {
     this.#optionalFrom[list] = Math.min(this.#optionalFrom[list], right.value + (isAfter ? 1 : 0));
   }
 
-  #use(e: Expression): Use | undefined {
+  #resolveUse(e: Expression): ParameterUse | undefined {
     switch (e.kind) {
       case 'group':
-        return this.#use(e.inner);
+        return this.#resolveUse(e.inner);
       case 'name':
-        return e.variable && this.#variables.get(e.variable);
+        return e.variable && this.#useByVariable.get(e.variable);
       case 'index': {
         const list = this.#listOf(e.object);
         return list && e.key.kind === 'number' ? { list, position: e.key.value } : undefined;
       }
       case 'call':
-        return this.#converted(e);
+        return this.#resolveConvertedUse(e);
       case 'binary': {
-        const use = e.operator === 'or' ? this.#use(e.left) : undefined;
+        const use = e.operator === 'or' ? this.#resolveUse(e.left) : undefined;
         if (use === undefined || use.isDecoded) return use;
         // With `tonumber(ARGV[1]) or ARGV[1]`, the argument may be any string. Any other expression after `or` is a
         // default value, which makes the argument optional.
-        const other = this.#use(e.right);
+        const other = this.#resolveUse(e.right);
         const isSame = other?.list === use.list && other.position === use.position;
-        return { ...use, ...(isSame ? { isText: true } : { isOptional: true }) };
+        return { ...use, ...(isSame ? { mayBeNonNumeric: true } : { isOptional: true }) };
       }
       default:
         return undefined;
     }
   }
 
-  #converted({ callee, args }: Extract<Expression, { kind: 'call' }>): Use | undefined {
+  #resolveConvertedUse({ callee, args }: Extract<Expression, { kind: 'call' }>): ParameterUse | undefined {
     const [first, base] = args;
-    const use = first && this.#use(first);
+    const use = first && this.#resolveUse(first);
     if (use === undefined || use.isDecoded) return undefined;
     if (isGlobal(callee, 'tonumber'))
-      return base === undefined ? { ...use, isNumber: true } : { ...use, isText: true };
+      return base === undefined ? { ...use, isNumber: true } : { ...use, mayBeNonNumeric: true };
     return isDecoder(callee) || isGlobal(callee, 'tostring') ? { ...use, isDecoded: true } : undefined;
   }
 }
 
-const CONSTANTS: ReadonlySet<string> = new Set(['nil', 'false', 'true', 'number', 'string', 'table']);
+const CONSTANT_KINDS: ReadonlySet<string> = new Set(['nil', 'false', 'true', 'number', 'string', 'table']);
 
-type ListOf = (e: Expression) => List | undefined;
+type ListResolver = (e: Expression) => ListName | undefined;
 
-const LISTS: readonly List[] = ['KEYS', 'ARGV'];
+const LISTS: readonly ListName[] = ['KEYS', 'ARGV'];
 
-function listOf(e: Expression, parameters: readonly Variable[] | undefined): List | undefined {
+function listOf(e: Expression, parameters: readonly Variable[] | undefined): ListName | undefined {
   if (parameters === undefined) return LISTS.find((list) => isGlobal(e, list));
   return e.kind === 'name' && e.variable !== undefined ? LISTS[parameters.indexOf(e.variable)] : undefined;
 }
@@ -258,7 +273,7 @@ function isNonNumericString(e: Expression): boolean {
 }
 
 /** Recognises `unpack(ARGV)` and `unpack(ARGV, 2)`. */
-function unpacked(e: Expression | undefined, listOf: ListOf) {
+function matchUnpackCall(e: Expression | undefined, listOf: ListResolver) {
   if (e?.kind !== 'call' || !isGlobal(e.callee, 'unpack')) return undefined;
   const [node, from, to] = e.args;
   const list = node && listOf(node);
@@ -280,7 +295,7 @@ function onlyAborts({ statements: [first, second] }: Block): boolean {
   if (first.kind === 'call') return first.call.kind === 'call' && isGlobal(first.call.callee, 'error');
   if (first.kind !== 'return') return false;
   const [value] = first.values;
-  if (value?.kind !== 'call') return value === undefined || CONSTANTS.has(value.kind);
+  if (value?.kind !== 'call') return value === undefined || CONSTANT_KINDS.has(value.kind);
   const { callee } = value;
   return !(callee.kind === 'index' && callee.key.kind === 'string' && /^p?call$/.test(callee.key.value));
 }

@@ -8,12 +8,12 @@
  */
 import { createHash } from 'node:crypto';
 import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
-import { VERSION_DIGITS, versioned } from '../../../base/library-version.ts';
+import { addVersionSuffix, VERSION_DIGITS } from '../../../base/library-version.ts';
 import { findRegistrations, type Registration } from '../../lint/analysis/callback.ts';
 import type { Sandboxes } from '../../lint/sandbox/globals.ts';
 import type { Block, FunctionBody, Statement } from '../../lint/syntax/tree.ts';
-import { declaredReply } from './declared-reply.ts';
-import { inferSignature, type Parsed, parseScript, type Signature } from './signature.ts';
+import { readDeclaredReplyType } from './declared-reply.ts';
+import { inferSignature, type ParsedScript, parseScript, type Signature } from './signature.ts';
 
 export interface LibraryFunction {
   /** The name in the user's source. */
@@ -34,7 +34,7 @@ export interface Library {
 }
 
 /** The signature of a function whose code can't be found, such as the result of a wrapper. */
-const UNKNOWN: Signature = {
+const UNKNOWN_SIGNATURE: Signature = {
   keys: [],
   args: [],
   requiredArgs: 0,
@@ -43,7 +43,7 @@ const UNKNOWN: Signature = {
   reply: 'unknown',
 };
 
-const HEAD_NAME = /^(#![^\n]*?[ \t]["']?name=["']?)(\w+)/i;
+const LIBRARY_NAME_PATTERN = /^(#![^\n]*?[ \t]["']?name=["']?)(\w+)/i;
 
 /**
  * Returns undefined for invalid Lua.
@@ -52,7 +52,7 @@ const HEAD_NAME = /^(#![^\n]*?[ \t]["']?name=["']?)(\w+)/i;
 export function readLibrary(source: ByteString, sandboxes: Sandboxes): Library | undefined {
   const parsed = parseScript(source);
   if (parsed === undefined) return undefined;
-  const [head, , libraryName] = HEAD_NAME.exec(source) ?? [];
+  const [head, , libraryName] = LIBRARY_NAME_PATTERN.exec(source) ?? [];
   if (head === undefined || libraryName === undefined)
     throw new Error('the #!lua line has no valid library name');
   const hash = createHash('sha1').update(source, 'latin1').digest('hex').slice(0, VERSION_DIGITS);
@@ -67,28 +67,32 @@ export function readLibrary(source: ByteString, sandboxes: Sandboxes): Library |
     );
   const renamed = names.reduceRight<string>(
     (text, { at, end, value }) =>
-      text.slice(0, at) + text.slice(at, end).replace(value, versioned(value, hash)) + text.slice(end),
+      text.slice(0, at) + text.slice(at, end).replace(value, addVersionSuffix(value, hash)) + text.slice(end),
     source,
   );
   return {
-    name: versioned(libraryName, hash),
-    source: bytes(versioned(head, hash) + renamed.slice(head.length)),
+    name: addVersionSuffix(libraryName, hash),
+    source: bytes(addVersionSuffix(head, hash) + renamed.slice(head.length)),
     functions: registrations.map((registration, i) => {
       const name = names[i]?.value ?? '';
-      return { name, versionedName: versioned(name, hash), ...describe(registration, parsed, sandboxes) };
+      return {
+        name,
+        versionedName: addVersionSuffix(name, hash),
+        ...describeFunction(registration, parsed, sandboxes),
+      };
     }),
   };
 }
 
-function describe(
+function describeFunction(
   registration: Registration,
-  parsed: Parsed,
+  parsed: ParsedScript,
   sandboxes: Sandboxes,
 ): Pick<LibraryFunction, 'comment' | 'signature'> {
   const { block } = parsed.chunk;
   const definition = findDefinition(registration, block);
   const statements = new Set([definition?.statement ?? registration.statement, registration.statement]);
-  const above = parsed.remarks.filter(({ start, text }) =>
+  const above = parsed.comments.filter(({ start, text }) =>
     [...statements].some(({ at }) => at === start + text.length),
   );
   // Only the last paragraph of a comment belongs to the function. Earlier ones describe the library or a section.
@@ -102,13 +106,16 @@ function describe(
     ),
   );
   if (definition === undefined)
-    return { comment, signature: { ...UNKNOWN, reply: declaredReply(comment) ?? UNKNOWN.reply } };
+    return {
+      comment,
+      signature: { ...UNKNOWN_SIGNATURE, reply: readDeclaredReplyType(comment) ?? UNKNOWN_SIGNATURE.reply },
+    };
   const { body, statement } = definition;
   const end = block.statements[block.statements.indexOf(statement) + 1]?.at ?? Number.POSITIVE_INFINITY;
-  const inside = parsed.remarks.filter(
+  const inside = parsed.comments.filter(
     ({ start, text }) => start > statement.at && start + text.length < end,
   );
-  return { comment, signature: inferSignature(parsed, { body, remarks: [...above, ...inside] }, sandboxes) };
+  return { comment, signature: inferSignature(parsed, { body, comments: [...above, ...inside] }, sandboxes) };
 }
 
 /** Finds the code of a registered function, and the top-level statement that contains it. */
@@ -120,16 +127,16 @@ function findDefinition(
     body.isVararg ? undefined : { body, statement };
   if (callback?.kind === 'function') return found(callback.body, registering);
   const variable = callback?.kind === 'name' ? callback.variable : undefined;
-  if (variable === undefined || variable.assignments.length > 0) return undefined;
+  if (variable === undefined || variable.assignmentOffsets.length > 0) return undefined;
   for (const statement of statements) {
     if (statement.kind === 'function' && statement.variable === variable)
       return found(statement.body, statement);
     if (
       statement.kind === 'local' &&
       statement.variables.includes(variable) &&
-      variable.initial?.kind === 'function'
+      variable.initializer?.kind === 'function'
     )
-      return found(variable.initial.body, statement);
+      return found(variable.initializer.body, statement);
   }
   return undefined;
 }

@@ -2,7 +2,7 @@
 import type { Block, Expression, Variable } from '../../lint/syntax/tree.ts';
 import { walk } from '../../lint/syntax/walk.ts';
 
-export function numberVariables(block: Block): ReadonlySet<Variable> {
+export function findNumberVariables(block: Block): ReadonlySet<Variable> {
   const given = new Map<Variable, (Expression | undefined)[]>();
   walk(block, (node) => {
     if (node.kind === 'local')

@@ -7,15 +7,16 @@ import { calledName } from '../../lint/syntax/variable-use.ts';
 import { walk } from '../../lint/syntax/walk.ts';
 import type { ParameterUses } from './infer.ts';
 
-const FAILS_ON_NIL = /^(?:[-+*/%^]|\.\.)$/;
+const NIL_REJECTING_OPERATORS = /^(?:[-+*/%^]|\.\.)$/;
 
 /** Returns false if every run passes the argument to a command, to arithmetic or to a concatenation. */
 export function mayBeOmitted(position: number, uses: ParameterUses, block: Block): boolean {
   const isArgument = (e: Expression | undefined): boolean => {
     if (e?.kind === 'group') return isArgument(e.inner);
     if (e?.kind === 'call') return calledName(e) === 'tonumber' && isArgument(e.args[0]);
-    if (e?.kind === 'name') return e.variable?.assignments.length === 0 && isArgument(e.variable.initial);
-    return e?.kind === 'index' && uses.argumentIn(e) === position;
+    if (e?.kind === 'name')
+      return e.variable?.assignmentOffsets.length === 0 && isArgument(e.variable.initializer);
+    return e?.kind === 'index' && uses.argumentPositionOf(e) === position;
   };
   const fails = (e: Expression): boolean => {
     const operands = operandsOf(e);
@@ -25,11 +26,11 @@ export function mayBeOmitted(position: number, uses: ParameterUses, block: Block
   walk(block, (node) => {
     if (node.kind === 'assignment') isAssigned ||= node.targets.some(isArgument);
   });
-  return isAssigned || !alwaysEvaluated(block).some(fails);
+  return isAssigned || !findAlwaysEvaluated(block).some(fails);
 }
 
 function rejectsNil(e: Expression): boolean {
-  if (e.kind === 'binary' || e.kind === 'unary') return FAILS_ON_NIL.test(e.operator);
+  if (e.kind === 'binary' || e.kind === 'unary') return NIL_REJECTING_OPERATORS.test(e.operator);
   return /^(?:redis|server)\.call$/.test(calledName(e) ?? '');
 }
 
@@ -45,11 +46,11 @@ function operandsOf(e: Expression): readonly Expression[] {
 }
 
 /** Returns the expressions outside branches, loops and functions, up to the first statement that may return. */
-function alwaysEvaluated({ statements }: Block): readonly Expression[] {
+function findAlwaysEvaluated({ statements }: Block): readonly Expression[] {
   const last = statements.findIndex(mayReturn);
   return statements.slice(0, last < 0 ? undefined : last + 1).flatMap((statement) => {
     if (statement.kind === 'call') return [statement.call];
-    if (statement.kind === 'do') return alwaysEvaluated(statement.block);
+    if (statement.kind === 'do') return findAlwaysEvaluated(statement.block);
     if (statement.kind === 'if') return statement.clauses.slice(0, 1).map(({ condition }) => condition);
     return 'values' in statement ? statement.values : [];
   });
@@ -58,6 +59,6 @@ function alwaysEvaluated({ statements }: Block): readonly Expression[] {
 function mayReturn(statement: Statement): boolean {
   const returns = (block: Block | undefined): boolean => block?.statements.some(mayReturn) === true;
   if (statement.kind === 'if')
-    return statement.clauses.some(({ block }) => returns(block)) || returns(statement.otherwise);
+    return statement.clauses.some(({ block }) => returns(block)) || returns(statement.elseBlock);
   return statement.kind === 'return' || ('block' in statement && returns(statement.block));
 }

@@ -4,7 +4,7 @@
  */
 import { toCamelCase } from './camel-case.ts';
 import { nameInComments } from './comment-name.ts';
-import type { List, ParameterUses } from './infer.ts';
+import type { ListName, ParameterUses } from './infer.ts';
 
 export interface Parameter {
   /** The parameter's name, in camel case and unique within the script. */
@@ -21,27 +21,27 @@ export function parametersOf(
   counts: { readonly keys: number; readonly args: number },
 ): { readonly keys: readonly Parameter[]; readonly args: readonly Parameter[] } {
   const taken = new Set<string>();
-  const named = (list: List, count: number): readonly Parameter[] => {
-    const found = Array.from({ length: count }, (_, i) => uses.at(list, i + 1));
+  const named = (list: ListName, count: number): readonly Parameter[] => {
+    const found = Array.from({ length: count }, (_, i) => uses.factsAt(list, i + 1));
     const lastRequired = found.findLastIndex(({ isOptional }) => !isOptional);
-    return found.map(({ name, isNumber, isText, isOptional }, i) => ({
-      name: unique(
-        toCamelCase(name ?? nameInComments(comments, list, i + 1) ?? plainName(list, i, count)),
+    return found.map(({ name, isNumber, mayBeNonNumeric, isOptional }, i) => ({
+      name: makeUnique(
+        toCamelCase(name ?? nameInComments(comments, list, i + 1) ?? defaultName(list, i, count)),
         taken,
       ),
-      isNumber: isNumber && !isText,
+      isNumber: isNumber && !mayBeNonNumeric,
       isOptional: isOptional && i > lastRequired,
     }));
   };
   return { keys: named('KEYS', counts.keys), args: named('ARGV', counts.args) };
 }
 
-function plainName(list: List, index: number, count: number): string {
+function defaultName(list: ListName, index: number, count: number): string {
   const name = list === 'KEYS' ? 'key' : 'arg';
   return count === 1 ? name : `${name}${index + 1}`;
 }
 
-function unique(name: string, taken: Set<string>): string {
+function makeUnique(name: string, taken: Set<string>): string {
   let free = name;
   for (let i = 2; taken.has(free); i++) free = `${name}${i}`;
   taken.add(free);

@@ -10,57 +10,58 @@ import { calledName } from '../../lint/syntax/variable-use.ts';
 import { elementOf } from '../../lint/value/builtin.ts';
 import {
   ANY,
-  FORM,
-  formOf,
   REPLY_FIELDS,
+  REPLY_FORM,
+  replyFormOf,
   TYPE,
   UNKNOWN,
   type Value,
   withFacts,
 } from '../../lint/value/value.ts';
-import type { Site, TableWrites, Write } from './table-writes.ts';
+import type { AllocationSite, TableWrites, Write } from './table-writes.ts';
 
 /** Commands whose string replies are always numbers. */
-const NUMERIC = /^(?:time|zscore|zincrby|h?incrbyfloat)$/;
+const NUMERIC_REPLY_COMMANDS = /^(?:time|zscore|zincrby|h?incrbyfloat)$/;
 
 export class SoundValues {
-  readonly #tables: TableWrites;
+  readonly #tableWrites: TableWrites;
   readonly #values = new Map<Expression, Value>();
   /** The element types of the changed lists that are assumed to keep them. */
-  readonly #elements = new Map<Site, number>();
+  readonly #elementTypesBySite = new Map<AllocationSite, number>();
   /** The tables that may contain anything. */
-  readonly #mixed = new Set<Site>();
+  readonly #mixedSites = new Set<AllocationSite>();
   /** The tables that may become any kind of reply, because of a field such as `ok`. */
-  readonly #opaque = new Set<Site>();
-  readonly #seen = new Set<Site>();
+  readonly #opaqueSites = new Set<AllocationSite>();
+  readonly #seenSites = new Set<AllocationSite>();
 
-  readonly #numbers: ReadonlySet<Variable>;
+  readonly #numberVariables: ReadonlySet<Variable>;
 
   /** @param numbers the variables that are always numbers */
   constructor(tables: TableWrites, numbers: ReadonlySet<Variable>) {
-    this.#numbers = numbers;
-    this.#tables = tables;
+    this.#numberVariables = numbers;
+    this.#tableWrites = tables;
   }
 
   /** Drops the assumptions that the last analysis has contradicted. Returns whether there were any. */
-  weaken(): boolean {
-    const before = this.#mixed.size + this.#opaque.size;
-    for (const site of this.#seen)
-      for (const write of this.#tables.writesTo(site)) {
+  dropContradictedAssumptions(): boolean {
+    const before = this.#mixedSites.size + this.#opaqueSites.size;
+    for (const site of this.#seenSites)
+      for (const write of this.#tableWrites.writesTo(site)) {
         const types = this.#typesOf(write);
         const isReplyField = REPLY_FIELDS.has(write.field ?? '');
         if ((isReplyField && types !== TYPE.string) || this.#mayBeReplyField(write.key))
-          this.#opaque.add(site);
-        const kept = (this.#elements.get(site) ?? 0) & ~TYPE.table;
-        if (write.field !== undefined || (types & ~TYPE.nil & ~kept) !== 0) this.#mixed.add(site);
+          this.#opaqueSites.add(site);
+        const kept = (this.#elementTypesBySite.get(site) ?? 0) & ~TYPE.table;
+        if (write.field !== undefined || (types & ~TYPE.nil & ~kept) !== 0) this.#mixedSites.add(site);
       }
-    return this.#mixed.size + this.#opaque.size > before;
+    return this.#mixedSites.size + this.#opaqueSites.size > before;
   }
 
   /** Whether a computed key may be a field such as `ok`, which makes Redis ignore the table's elements. */
   #mayBeReplyField(key: Expression | undefined): boolean {
     if (key === undefined || key.kind === 'number') return false;
-    if (key.kind === 'name' && key.variable !== undefined && this.#numbers.has(key.variable)) return false;
+    if (key.kind === 'name' && key.variable !== undefined && this.#numberVariables.has(key.variable))
+      return false;
     const { types, constant } = this.#values.get(key) ?? UNKNOWN;
     return (types & TYPE.string) !== 0 && (typeof constant !== 'string' || REPLY_FIELDS.has(constant));
   }
@@ -71,35 +72,41 @@ export class SoundValues {
   }
 
   /** @param object the value of the table, if `e` reads one of its elements */
-  revise(e: Expression, given: Value, object?: Value): Value {
+  reviseValue(e: Expression, given: Value, object?: Value): Value {
     let value =
-      e.kind === 'index' && object !== undefined ? this.#element(e, given, object) : this.#result(e, given);
+      e.kind === 'index' && object !== undefined
+        ? this.#reviseElement(e, given, object)
+        : this.#reviseResult(e, given);
     if ((value.types & TYPE.table) !== 0)
-      for (const site of this.#tables.sitesOf(e))
-        value = this.#afterWrites(site, value, site === e || value.table !== undefined);
+      for (const site of this.#tableWrites.sitesOf(e))
+        value = this.#applyWrites(site, value, site === e || value.table !== undefined);
     this.#values.set(e, value);
     return value;
   }
 
   /** @param isFresh whether the analysis has yet to account for the writes to this value's fields */
-  #afterWrites(site: Site, value: Value, isFresh: boolean): Value {
-    const writes = this.#tables.writesTo(site);
+  #applyWrites(site: AllocationSite, value: Value, isFresh: boolean): Value {
+    const writes = this.#tableWrites.writesTo(site);
     if (writes.length === 0) return value;
-    this.#seen.add(site);
-    if (this.#opaque.has(site)) return withFacts(value, { table: undefined, form: FORM.other });
+    this.#seenSites.add(site);
+    if (this.#opaqueSites.has(site))
+      return withFacts(value, { table: undefined, replyForm: REPLY_FORM.other });
     if (!isFresh) return value;
     const element = elementOf(value);
-    if (element !== UNKNOWN && !this.#mixed.has(site)) {
-      this.#elements.set(site, (this.#elements.get(site) ?? ANY) & element.types);
+    if (element !== UNKNOWN && !this.#mixedSites.has(site)) {
+      this.#elementTypesBySite.set(site, (this.#elementTypesBySite.get(site) ?? ANY) & element.types);
       return withFacts(value, { table: { kind: 'list', element, length: 'any' }, minLength: undefined });
     }
-    const form = writes.reduce((all, { field = '' }) => all | (REPLY_FIELDS.get(field) ?? 0), formOf(value));
-    return withFacts(value, { table: undefined, form, minLength: undefined });
+    const replyForm = writes.reduce(
+      (all, { field = '' }) => all | (REPLY_FIELDS.get(field) ?? 0),
+      replyFormOf(value),
+    );
+    return withFacts(value, { table: undefined, replyForm, minLength: undefined });
   }
 
-  #element(e: Index, value: Value, object: Value): Value {
-    const sites = this.#tables.sitesOf(e.object);
-    const list = sites.reduce((list, site) => this.#afterWrites(site, list, true), object);
+  #reviseElement(e: Index, value: Value, object: Value): Value {
+    const sites = this.#tableWrites.sitesOf(e.object);
+    const list = sites.reduce((list, site) => this.#applyWrites(site, list, true), object);
     if (list !== object) {
       const element = elementOf(list);
       return withFacts(element, { types: element.types | TYPE.nil });
@@ -112,8 +119,8 @@ export class SoundValues {
     return withFacts(value, { types, command: object.command });
   }
 
-  #result(e: Expression, value: Value): Value {
-    if (e.kind === 'table') return this.#constructed(e.items, value);
+  #reviseResult(e: Expression, value: Value): Value {
+    if (e.kind === 'table') return this.#reviseConstructor(e.items, value);
     if (e.kind !== 'call' && e.kind !== 'method') return value;
     const name = e.kind === 'call' ? calledName(e) : `string.${e.name}`;
     if (name === 'string.match') {
@@ -127,18 +134,19 @@ export class SoundValues {
     const given =
       name === 'tonumber' && e.args.length === 1 ? this.#values.get(e.args[0] as Expression) : undefined;
     const isNumeric =
-      given?.types === TYPE.number || (given?.types === TYPE.string && NUMERIC.test(given.command ?? ''));
+      given?.types === TYPE.number ||
+      (given?.types === TYPE.string && NUMERIC_REPLY_COMMANDS.test(given.command ?? ''));
     return isNumeric ? withFacts(value, { types: TYPE.number }) : value;
   }
 
   /** A table is only an error if its `err` is a string. Otherwise Redis treats it as a list. */
-  #constructed(items: Extract<Expression, { kind: 'table' }>['items'], value: Value): Value {
+  #reviseConstructor(items: Extract<Expression, { kind: 'table' }>['items'], value: Value): Value {
     if (items.some(({ key }) => key?.kind !== 'string' && this.#mayBeReplyField(key)))
-      return withFacts(value, { table: undefined, form: FORM.other });
+      return withFacts(value, { table: undefined, replyForm: REPLY_FORM.other });
     const field = items.find(({ key }) => key?.kind === 'string' && key.value === 'err');
     return field === undefined || this.#isMessage(field.value)
       ? value
-      : withFacts(value, { form: FORM.other });
+      : withFacts(value, { replyForm: REPLY_FORM.other });
   }
 
   /** Whether an expression is a string, the message of another error, or a parameter that only receives those. */
@@ -148,10 +156,10 @@ export class SoundValues {
     if (this.#isCaughtError(e)) return true;
     const { types, word } = this.#values.get(e) ?? UNKNOWN;
     if (types === TYPE.string || word?.isNumber === false) return true;
-    if (e.kind !== 'name' || e.variable?.kind !== 'parameter' || e.variable.assignments.length > 0)
+    if (e.kind !== 'name' || e.variable?.kind !== 'parameter' || e.variable.assignmentOffsets.length > 0)
       return false;
     const { variable } = e;
-    const calls = this.#tables.tree.callsOfEnclosingFunction(e);
+    const calls = this.#tableWrites.tree.callsOfEnclosingFunction(e);
     return (
       calls.length > 0 &&
       calls.every(({ call, parameters }) => this.#isMessage(call.args[parameters.indexOf(variable)]))
@@ -161,16 +169,16 @@ export class SoundValues {
   /** Whether an expression is `reply.err` within `if reply.err then`, for an unchanged reply of `redis.pcall`. */
   #isCaughtError(e: Expression): boolean {
     const variable = errorHolderOf(e);
-    const reply = variable?.assignments.length === 0 ? variable.initial : undefined;
+    const reply = variable?.assignmentOffsets.length === 0 ? variable.initializer : undefined;
     if (reply === undefined || !/^(?:redis|server)\.pcall$/.test(calledName(reply) ?? '')) return false;
-    if (this.#tables.writesTo(reply).length > 0) return false;
+    if (this.#tableWrites.writesTo(reply).length > 0) return false;
     const proves = (test: Expression): boolean => {
       if (test.kind === 'group') return proves(test.inner);
       if (test.kind !== 'binary') return errorHolderOf(test) === variable;
       if (test.operator === '~=') return test.right.kind === 'nil' && errorHolderOf(test.left) === variable;
       return test.operator === 'and' && (proves(test.left) || proves(test.right));
     };
-    const ancestors = [...this.#tables.tree.ancestorsOf(e)];
+    const ancestors = [...this.#tableWrites.tree.ancestorsOf(e)];
     const isAround = ({ statements }: Block): boolean => statements.some((each) => ancestors.includes(each));
     return ancestors.some(
       (each) =>
@@ -187,7 +195,7 @@ function errorHolderOf(e: Expression): Variable | undefined {
 }
 
 /** Returns the length of a reply that has a fixed length, or one element for each key or field that the call names. */
-function countElements(site: Site): number {
+function countElements(site: AllocationSite): number {
   if (typeof site !== 'object' || site.kind !== 'call') return 0;
   const [name, ...args] = site.args;
   const command = name?.kind === 'string' ? name.value.toLowerCase() : '';

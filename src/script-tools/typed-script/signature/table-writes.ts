@@ -7,7 +7,7 @@ import { calledName, TreeIndex } from '../../lint/syntax/variable-use.ts';
 import type { AncestorNode } from '../../lint/syntax/walk.ts';
 
 /** The origin of a table or function: the expression that creates it, KEYS, ARGV, or a library function's parameter. */
-export type Site = Expression | Variable | 'KEYS' | 'ARGV';
+export type AllocationSite = Expression | Variable | 'KEYS' | 'ARGV';
 
 /** One change of a table. Without a `value`, it only removes or reorders elements. */
 export interface Write {
@@ -18,25 +18,25 @@ export interface Write {
 }
 
 /** Built-in functions that neither change nor return the tables that they are given. */
-const PURE =
+const PURE_BUILTINS =
   /^(?:(?:redis|server|cjson|cmsgpack|struct|string|math|bit)\.\w+|table\.(?:concat|getn|maxn)|to(?:number|string)|type|error|rawequal)$/;
 /** Built-in functions that return their arguments or the contents, without changing them. */
-const READS = /^(?:unpack|i?pairs|next|select|assert|rawget)$/;
+const PASS_THROUGH_BUILTINS = /^(?:unpack|i?pairs|next|select|assert|rawget)$/;
 
-type Sites = readonly Site[];
+type Sites = readonly AllocationSite[];
 
 export class TableWrites {
   readonly tree: TreeIndex;
   /** The sites that each variable may refer to, and that each function may return. */
-  readonly #values = new Map<Variable | FunctionBody, Set<Site>>();
-  readonly #contents = new Map<Site, Set<Site>>();
-  readonly #writes = new Map<Site, Map<unknown, Write>>();
+  readonly #pointsTo = new Map<Variable | FunctionBody, Set<AllocationSite>>();
+  readonly #contentsBySite = new Map<AllocationSite, Set<AllocationSite>>();
+  readonly #writesBySite = new Map<AllocationSite, Map<unknown, Write>>();
   #hasGrown = false;
 
   /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
   constructor(block: Block, parameters: readonly Variable[] = []) {
     this.tree = new TreeIndex(block);
-    for (const parameter of parameters) this.#add(this.#values, parameter, [parameter]);
+    for (const parameter of parameters) this.#addSites(this.#pointsTo, parameter, [parameter]);
     // The sets only grow, and there are only so many sites, so this ends.
     do {
       this.#hasGrown = false;
@@ -44,24 +44,24 @@ export class TableWrites {
     } while (this.#hasGrown);
   }
 
-  writesTo(site: Site): readonly Write[] {
-    return [...(this.#writes.get(site)?.values() ?? [])];
+  writesTo(site: AllocationSite): readonly Write[] {
+    return [...(this.#writesBySite.get(site)?.values() ?? [])];
   }
 
   /** Returns the sites that an expression's value may come from. */
   sitesOf(e: Expression | undefined): Sites {
     switch (e?.kind) {
       case 'name':
-        if (e.variable !== undefined) return [...(this.#values.get(e.variable) ?? [])];
+        if (e.variable !== undefined) return [...(this.#pointsTo.get(e.variable) ?? [])];
         return e.name === 'KEYS' || e.name === 'ARGV' ? [e.name] : [];
       case 'varargs': {
         const around = this.tree.enclosingFunction(e);
-        return around?.kind === 'function' ? [...(this.#values.get(around.body) ?? [])] : [];
+        return around?.kind === 'function' ? [...(this.#pointsTo.get(around.body) ?? [])] : [];
       }
       case 'group':
         return this.sitesOf(e.inner);
       case 'index':
-        return this.#within(this.sitesOf(e.object));
+        return this.#contentsOf(this.sitesOf(e.object));
       case 'binary':
         return /^(?:and|or)$/.test(e.operator) ? [...this.sitesOf(e.left), ...this.sitesOf(e.right)] : [];
       case 'table':
@@ -70,7 +70,7 @@ export class TableWrites {
       case 'call':
       case 'method':
         // A call's own site stands for everything that it may return.
-        return PURE.test(calledName(e) ?? '') ? [e] : [...(this.#contents.get(e) ?? [])];
+        return PURE_BUILTINS.test(calledName(e) ?? '') ? [e] : [...(this.#contentsBySite.get(e) ?? [])];
       default:
         return [];
     }
@@ -79,37 +79,38 @@ export class TableWrites {
   #visit(node: AncestorNode): void {
     if (node.kind === 'local' || node.kind === 'each') {
       for (const [i, variable] of node.variables.entries())
-        this.#add(
-          this.#values,
+        this.#addSites(
+          this.#pointsTo,
           variable,
           this.sitesOf(node.kind === 'each' ? node.values[0] : (node.values[i] ?? node.values.at(-1))),
         );
     } else if (node.kind === 'assignment') {
       for (const [i, target] of node.targets.entries())
-        this.#assign(target, node.values[i], node.values.at(-1));
+        this.#visitAssignment(target, node.values[i], node.values.at(-1));
     } else if (node.kind === 'function' && 'variable' in node) {
-      this.#add(this.#values, node.variable, [node as unknown as Expression]);
+      this.#addSites(this.#pointsTo, node.variable, [node as unknown as Expression]);
     } else if (node.kind === 'return') {
       const around = this.tree.enclosingFunction(node);
-      if (around?.kind === 'function') this.#add(this.#values, around.body, this.#allSitesOf(node.values));
+      if (around?.kind === 'function')
+        this.#addSites(this.#pointsTo, around.body, this.#allSitesOf(node.values));
     } else if (node.kind === 'table') {
-      this.#add(
-        this.#contents,
+      this.#addSites(
+        this.#contentsBySite,
         node,
         this.#allSitesOf(node.items.flatMap(({ key, value }) => (key ? [key, value] : value))),
       );
     } else if (node.kind === 'method') {
-      this.#callOwn(node, this.#within(this.sitesOf(node.object)), [node.object, ...node.args]);
-    } else if (node.kind === 'call' && 'callee' in node) this.#call(node);
+      this.#visitUserCall(node, this.#contentsOf(this.sitesOf(node.object)), [node.object, ...node.args]);
+    } else if (node.kind === 'call' && 'callee' in node) this.#visitCall(node);
   }
 
-  #assign(target: Expression, value: Expression | undefined, last: Expression | undefined): void {
+  #visitAssignment(target: Expression, value: Expression | undefined, last: Expression | undefined): void {
     const sites = this.sitesOf(value ?? last);
     if (target.kind === 'name' && target.variable !== undefined)
-      this.#add(this.#values, target.variable, sites);
+      this.#addSites(this.#pointsTo, target.variable, sites);
     if (target.kind !== 'index') return;
     const field = target.key.kind === 'string' ? target.key.value : undefined;
-    this.#write(
+    this.#recordWrite(
       this.sitesOf(target.object),
       target,
       { field, key: field === undefined ? target.key : undefined, value: value ?? 'unknown' },
@@ -117,58 +118,59 @@ export class TableWrites {
     );
   }
 
-  #call(e: Call): void {
+  #visitCall(e: Call): void {
     const name = calledName(e) ?? '';
     const [list, ...others] = e.args;
     const tables = this.sitesOf(list);
     // The tables inside a reply or a decoded value share its site.
-    if (PURE.test(name)) this.#add(this.#contents, e, [e]);
-    else if (READS.test(name)) this.#add(this.#contents, e, this.#reachableFrom(e.args));
+    if (PURE_BUILTINS.test(name)) this.#addSites(this.#contentsBySite, e, [e]);
+    else if (PASS_THROUGH_BUILTINS.test(name))
+      this.#addSites(this.#contentsBySite, e, this.#reachableFrom(e.args));
     else if (name === 'table.insert')
-      this.#write(tables, e, { value: others.at(-1) ?? 'unknown' }, this.#allSitesOf(others));
+      this.#recordWrite(tables, e, { value: others.at(-1) ?? 'unknown' }, this.#allSitesOf(others));
     else if (name === 'table.remove' || name === 'table.sort') {
-      this.#write(tables, e, {}, []);
-      this.#add(this.#contents, e, this.#within(tables));
-    } else if (name === 'pcall' && PURE.test(calledName({ ...e, callee: list }) ?? ''))
-      this.#add(this.#contents, e, [e]);
-    else this.#callOwn(e, this.sitesOf(e.callee), e.args);
+      this.#recordWrite(tables, e, {}, []);
+      this.#addSites(this.#contentsBySite, e, this.#contentsOf(tables));
+    } else if (name === 'pcall' && PURE_BUILTINS.test(calledName({ ...e, callee: list }) ?? ''))
+      this.#addSites(this.#contentsBySite, e, [e]);
+    else this.#visitUserCall(e, this.sitesOf(e.callee), e.args);
   }
 
-  #callOwn(e: Expression, callees: Sites, args: readonly Expression[]): void {
+  #visitUserCall(e: Expression, callees: Sites, args: readonly Expression[]): void {
     const bodies = callees.flatMap((site) => (typeof site === 'object' && 'body' in site ? [site.body] : []));
     for (const body of bodies) {
       for (const [i, parameter] of body.parameters.entries())
-        this.#add(this.#values, parameter, this.sitesOf(args[i] ?? args.at(-1)));
-      if (body.isVararg) this.#add(this.#values, body, this.#allSitesOf(args));
-      this.#add(this.#contents, e, [...(this.#values.get(body) ?? [])]);
+        this.#addSites(this.#pointsTo, parameter, this.sitesOf(args[i] ?? args.at(-1)));
+      if (body.isVararg) this.#addSites(this.#pointsTo, body, this.#allSitesOf(args));
+      this.#addSites(this.#contentsBySite, e, [...(this.#pointsTo.get(body) ?? [])]);
     }
-    if (e.kind === 'call' && !this.#isOwnFunction(e.callee)) this.#callUnknown(e, args);
+    if (e.kind === 'call' && !this.#isUserFunction(e.callee)) this.#visitUnknownCall(e, args);
   }
 
-  #isOwnFunction(callee: Expression): boolean {
+  #isUserFunction(callee: Expression): boolean {
     const variable = callee.kind === 'name' ? callee.variable : undefined;
     return (
-      variable?.assignments.length === 0 &&
-      (variable.kind === 'function' || variable.initial?.kind === 'function')
+      variable?.assignmentOffsets.length === 0 &&
+      (variable.kind === 'function' || variable.initializer?.kind === 'function')
     );
   }
 
   /** Assumes the worst of a function such as `rawset` or `pcall`: that it changes, calls and returns all that it gets. */
-  #callUnknown(e: Call, args: readonly Expression[]): void {
+  #visitUnknownCall(e: Call, args: readonly Expression[]): void {
     const reachable = this.#reachableFrom(args);
-    this.#write(this.#allSitesOf(args), e, { value: 'unknown' }, reachable);
-    this.#add(this.#contents, e, reachable);
+    this.#recordWrite(this.#allSitesOf(args), e, { value: 'unknown' }, reachable);
+    this.#addSites(this.#contentsBySite, e, reachable);
     for (const site of reachable) {
       if (typeof site !== 'object' || !('body' in site)) continue;
-      for (const parameter of site.body.parameters) this.#add(this.#values, parameter, reachable);
-      this.#add(this.#contents, e, [...(this.#values.get(site.body) ?? [])]);
+      for (const parameter of site.body.parameters) this.#addSites(this.#pointsTo, parameter, reachable);
+      this.#addSites(this.#contentsBySite, e, [...(this.#pointsTo.get(site.body) ?? [])]);
     }
   }
 
-  #write(tables: Sites, place: Expression, write: Write, stored: Sites): void {
+  #recordWrite(tables: Sites, place: Expression, write: Write, stored: Sites): void {
     for (const table of tables) {
-      this.#writes.set(table, (this.#writes.get(table) ?? new Map()).set(place, write));
-      this.#add(this.#contents, table, stored);
+      this.#writesBySite.set(table, (this.#writesBySite.get(table) ?? new Map()).set(place, write));
+      this.#addSites(this.#contentsBySite, table, stored);
     }
   }
 
@@ -178,14 +180,14 @@ export class TableWrites {
 
   #reachableFrom(expressions: readonly Expression[]): Sites {
     const sites = this.#allSitesOf(expressions);
-    return [...sites, ...this.#within(sites)];
+    return [...sites, ...this.#contentsOf(sites)];
   }
 
-  #within(sites: Sites): Sites {
-    return [...new Set(sites.flatMap((site) => [...(this.#contents.get(site) ?? [])]))];
+  #contentsOf(sites: Sites): Sites {
+    return [...new Set(sites.flatMap((site) => [...(this.#contentsBySite.get(site) ?? [])]))];
   }
 
-  #add<Key>(sets: Map<Key, Set<Site>>, key: Key, sites: Sites): void {
+  #addSites<Key>(sets: Map<Key, Set<AllocationSite>>, key: Key, sites: Sites): void {
     const set = sets.get(key) ?? new Set();
     const before = set.size;
     for (const site of sites) set.add(site);

@@ -31,7 +31,7 @@ export interface Library<Router> {
 
 export interface RedisLibrary extends Library<CommandRouter> {
   /** Whether this stack frame is the library's code for opening a socket or resolving a host name. */
-  connectsIn(file: string, functionName: string): boolean;
+  isConnectFrame(file: string, functionName: string): boolean;
 }
 
 /** Returns the prototype of an exported class, or undefined if this version of the library doesn't export it. */
@@ -61,7 +61,7 @@ export function expectMembers<Owner extends object>(
 export function wrapConnect(router: CommandRouter): (connect: Method) => Method {
   return (connect) =>
     function (this: object, ...args: unknown[]) {
-      router.noteConnect(this);
+      router.onConnect(this);
       return connect.apply(this, args);
     };
 }

@@ -5,16 +5,17 @@
  */
 import { runInThisContext } from 'node:vm';
 
-const KEY = Symbol.for('tidelock.process-state');
+const PROCESS_STATE_KEY = Symbol.for('tidelock.process-state');
 
 /** The global object outside all test sandboxes. */
-export const mainGlobal: typeof globalThis & { [KEY]?: Map<string, unknown> } =
+export const mainGlobal: typeof globalThis & { [PROCESS_STATE_KEY]?: Map<string, unknown> } =
   runInThisContext('globalThis');
 
 /** Calls `compute` only the first time that any realm asks for this name. */
 export function oncePerProcess<Result>(name: string, compute: () => Result): Result {
-  if (mainGlobal[KEY] === undefined) Object.defineProperty(mainGlobal, KEY, { value: new mainGlobal.Map() });
-  const results = mainGlobal[KEY] as Map<string, Result>;
+  if (mainGlobal[PROCESS_STATE_KEY] === undefined)
+    Object.defineProperty(mainGlobal, PROCESS_STATE_KEY, { value: new mainGlobal.Map() });
+  const results = mainGlobal[PROCESS_STATE_KEY] as Map<string, Result>;
   if (!results.has(name)) results.set(name, compute());
   return results.get(name) as Result;
 }

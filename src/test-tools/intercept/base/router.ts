@@ -52,7 +52,7 @@ export interface AddressRouter {
 export interface ExclusiveRouter {
   openSocket(): Duplex;
   /** Called before any socket connects. */
-  willConnect(): void;
+  onBeforeConnect(): void;
   /** Whether Redis commands on this real socket have been diverted before, so that all further writes must be too. */
   hasDiverted(socket: Socket): boolean;
   /** Receives Redis commands that a client has written to a real socket. Returns false to let them through. */
@@ -66,15 +66,15 @@ export interface ClientControl {
   /** Whether the client was closed on purpose, and so rejects all commands. */
   isClosed(): boolean;
   /** Replaces the client's connection with a new one, without emitting an error. */
-  redial(): void;
+  reconnect(): void;
   /** Disconnects the client until its next command, if the library supports that. */
-  rest?(): void;
+  disconnectUntilNextCommand?(): void;
 }
 
 export interface OutgoingCommand {
   readonly name: unknown;
   /** The command and its arguments. */
-  words(): readonly unknown[];
+  argv(): readonly unknown[];
   /**
    * Hands the command to the client library.
    * @param defer if given, receives the function that passes the reply on to the application
@@ -88,9 +88,9 @@ export interface CommandRouter {
   readonly isTracing: boolean;
   nameScript(sha: string, name: string): void;
   openSocket(): Duplex;
-  noteConnect(client: object): void;
+  onConnect(client: object): void;
   /** Reports that a hook has changed how a client sends its commands. */
-  noteChange(): void;
+  onHookChange(): void;
   /** Makes sure that a client is connected to the router's server. */
   adopt(control: ClientControl): unknown;
   /** Returns true if the router will call `command.send` later. Otherwise the client must send the command now. */

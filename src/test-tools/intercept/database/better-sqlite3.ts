@@ -37,7 +37,7 @@ function observeStatements({ exports }: LoadedModule, router: QueryRouter, patch
       (method) =>
         function (this: Statement, ...values: unknown[]) {
           const statement = {
-            database: describeDatabase(this.database),
+            database: toDatabase(this.database),
             text: this.source,
             values: values.flat(),
           };
@@ -49,7 +49,7 @@ function observeStatements({ exports }: LoadedModule, router: QueryRouter, patch
     'exec',
     (exec) =>
       function (this: Sqlite, text: string) {
-        router.runSynchronously({ database: describeDatabase(this), text }, () => void exec.call(this, text));
+        router.runSynchronously({ database: toDatabase(this), text }, () => void exec.call(this, text));
         return this;
       },
   );
@@ -67,7 +67,7 @@ function findStatementPrototype(Sqlite: new (file: string) => Sqlite): object | 
   }
 }
 
-function describeDatabase(owner: Sqlite): Database {
+function toDatabase(owner: Sqlite): Database {
   const run = (sql: string): readonly Row[] => {
     const statement = owner.prepare(sql);
     if (statement.reader) return statement.all();

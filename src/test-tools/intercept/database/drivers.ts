@@ -26,7 +26,7 @@ export const DATABASE_DRIVERS: readonly Library<QueryRouter>[] = [
 ];
 
 /** The databases that run in this process. Nothing reveals their queries but a hook, whereas others show on a socket. */
-const IN_PROCESS = [...UNSUPPORTED_DRIVERS, PGLITE, BETTER_SQLITE3];
+const IN_PROCESS_DRIVERS = [...UNSUPPORTED_DRIVERS, PGLITE, BETTER_SQLITE3];
 
 /**
  * Lists the in-process databases that may be in use, but lack the file that the hooks expect.
@@ -43,7 +43,7 @@ export function findUnhookableDrivers(starts: readonly string[]): readonly strin
   const { cache } = createRequire(import.meta.url);
   const loaded = Object.keys(cache).flatMap((path) => {
     const [copy = '', name = ''] = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(path) ?? [];
-    const driver = IN_PROCESS.find(({ packages }) => packages.includes(name.replace('\\', '/')));
+    const driver = IN_PROCESS_DRIVERS.find(({ packages }) => packages.includes(name.replace('\\', '/')));
     return driver?.modules.some(({ file }) => existsSync(join(copy, file))) === false ? [copy] : [];
   });
   return [...installed, ...loaded];

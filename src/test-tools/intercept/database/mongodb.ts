@@ -1,11 +1,17 @@
 /** Hooks for the MongoDB driver, which Mongoose uses. Every command passes through `executeOperation`. */
 import type { Library, LoadedModule } from '../base/library.ts';
 import type { Method, Patches } from '../base/patches.ts';
-import { callBack, type Database, hasMethods, type MongoDatabase, type QueryRouter } from './query.ts';
+import {
+  type Database,
+  forwardToCallback,
+  hasMethods,
+  type MongoDatabase,
+  type QueryRouter,
+} from './query.ts';
 
 export const MONGODB: Library<QueryRouter> = {
   packages: ['mongodb'],
-  modules: [{ file: 'lib/operations/execute_operation.js', hold: holdOperations }],
+  modules: [{ file: 'lib/operations/execute_operation.js', hold: interceptOperations }],
 };
 
 interface Client {
@@ -22,7 +28,7 @@ interface Operation extends Readonly<Record<string, unknown>> {
 }
 
 /** The properties in which the various operations keep their arguments. */
-const ARGUMENTS = [
+const ARGUMENT_PROPERTIES = [
   'filter',
   'query',
   'update',
@@ -33,10 +39,10 @@ const ARGUMENTS = [
   'pipeline',
   'command',
 ];
-const READS = /^(find|getMore|killCursors|count|distinct|aggregate|list\w+|runCommand)$/i;
+const READ_COMMAND_PATTERN = /^(find|getMore|killCursors|count|distinct|aggregate|list\w+|runCommand)$/i;
 const SYSTEM_DATABASES = ['admin', 'config', 'local'];
 
-function holdOperations({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+function interceptOperations({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   if (!hasMethods(router, 'mongodb', exports, ['executeOperation'])) return;
   patches.wrap(
     exports,
@@ -49,17 +55,17 @@ function holdOperations({ exports }: LoadedModule, router: QueryRouter, patches:
       const callback = typeof last === 'function' ? (last as Method) : undefined;
       const result = router.send({
         database:
-          ns === undefined || SYSTEM_DATABASES.includes(ns.db) ? undefined : describeDatabase(client, ns.db),
+          ns === undefined || SYSTEM_DATABASES.includes(ns.db) ? undefined : toDatabase(client, ns.db),
         connection: isInTransaction ? session : undefined,
         isInTransaction,
         text: [ns?.collection, name].filter((part) => part !== undefined && part !== '$cmd').join('.'),
-        values: ARGUMENTS.flatMap((key) => operation[key] ?? []),
-        isWrite: !READS.test(name),
+        values: ARGUMENT_PROPERTIES.flatMap((key) => operation[key] ?? []),
+        isWrite: !READ_COMMAND_PATTERN.test(name),
         run: async () => execute(client, operation, callback === undefined ? last : undefined),
         rollBack: () => session?.inTransaction() && session.abortTransaction(),
         summarize,
       });
-      return callback === undefined ? result : callBack(result, callback);
+      return callback === undefined ? result : forwardToCallback(result, callback);
     },
   );
 }
@@ -73,7 +79,7 @@ function summarize(result: unknown): unknown {
   return cursor?.firstBatch ?? cursor?.nextBatch ?? reply;
 }
 
-function describeDatabase(client: Client, name: string): Database {
+function toDatabase(client: Client, name: string): Database {
   return {
     owner: client,
     name,

@@ -2,13 +2,13 @@
 import type { EventEmitter } from 'node:events';
 import type { Library, LoadedModule } from '../base/library.ts';
 import type { Method, Patches } from '../base/patches.ts';
-import { type Database, internally, type QueryRouter, type Row } from './query.ts';
+import { type Database, type QueryRouter, type Row, wrapAsInternal } from './query.ts';
 
 export const MYSQL2: Library<QueryRouter> = {
   packages: ['mysql2'],
   // The classes moved to lib/base in version 3.11.
   modules: ['lib/base', 'lib'].flatMap((directory) => [
-    { file: `${directory}/connection.js`, hold: holdQueries },
+    { file: `${directory}/connection.js`, hold: interceptQueries },
     { file: `${directory}/pool.js`, hold: hookPool },
   ]),
 };
@@ -34,20 +34,20 @@ interface Command extends EventEmitter {
 
 type ConnectionClass = new (options: { readonly config: object }) => Connection;
 
-function findOwner(exports: object, method: string): object | undefined {
+function findPrototypeWithMethod(exports: object, method: string): object | undefined {
   const { prototype } = exports as { readonly prototype?: object };
   return prototype !== undefined && Object.hasOwn(prototype, method) ? prototype : undefined;
 }
 
 function hookPool({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
-  const prototype = findOwner(exports, 'releaseConnection');
+  const prototype = findPrototypeWithMethod(exports, 'releaseConnection');
   if (prototype === undefined) return;
   for (const name of ['getConnection', 'releaseConnection'])
-    patches.wrap(prototype, name, internally(router));
+    patches.wrap(prototype, name, wrapAsInternal(router));
 }
 
-function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
-  const prototype = findOwner(exports, 'addCommand');
+function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+  const prototype = findPrototypeWithMethod(exports, 'addCommand');
   if (prototype === undefined) return;
   patches.wrap(
     prototype,
@@ -55,19 +55,19 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
     (addCommand) =>
       function (this: Connection, command: Command) {
         const { name } = command.constructor;
-        const add = () => addCommand.call(this, command);
+        const enqueue = () => addCommand.call(this, command);
         if (name === 'ClientHandshake' || name === 'Prepare') {
-          command.once('end', router.beginWork());
-          if (name === 'ClientHandshake') router.noteConnect();
-          return router.runInternally(add, this, []);
+          command.once('end', router.beginBackgroundWork());
+          if (name === 'ClientHandshake') router.onConnect();
+          return router.runInternally(enqueue, this, []);
         }
-        if (name !== 'Query' && name !== 'Execute') return add();
+        if (name !== 'Query' && name !== 'Execute') return enqueue();
         if (command.onResult === undefined) {
-          router.noteUncontrolled('MySQL through a stream or without a callback');
-          return add();
+          router.reportUncontrolled('MySQL through a stream or without a callback');
+          return enqueue();
         }
-        const database = describeDatabase(exports as unknown as ConnectionClass, this);
-        holdCommand(router, command, { database, connection: this, add });
+        const database = toDatabase(exports as unknown as ConnectionClass, this);
+        interceptCommand(router, command, { database, connection: this, enqueue });
         return command;
       },
   );
@@ -76,10 +76,14 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
 interface Target {
   readonly database: Database;
   readonly connection: Connection;
-  add(): unknown;
+  enqueue(): unknown;
 }
 
-function holdCommand(router: QueryRouter, command: Command, { database, connection, add }: Target): void {
+function interceptCommand(
+  router: QueryRouter,
+  command: Command,
+  { database, connection, enqueue }: Target,
+): void {
   const { onResult, emit } = command as Command & { onResult: Method };
   let [hasStarted, hasFailedToPrepare] = [false, false];
   // A pool takes its connection back on `end`, which therefore has to wait for the reply's turn too.
@@ -93,7 +97,7 @@ function holdCommand(router: QueryRouter, command: Command, { database, connecti
       if (hasFailedToPrepare) return resolve([]);
       hasStarted = true;
       command.onResult = (error, ...results) => (error ? reject(error) : resolve(results));
-      add();
+      enqueue();
     });
   const finish = (...results: unknown[]) => {
     if (hasFailedToPrepare) return;
@@ -121,7 +125,7 @@ function runStatement(connection: Connection, sql: string): Promise<readonly Row
   });
 }
 
-function describeDatabase(Connection: ConnectionClass, { config }: Connection): Database {
+function toDatabase(Connection: ConnectionClass, { config }: Connection): Database {
   return {
     owner: `mysql ${config.socketPath ?? `${config.host}:${config.port}`}`,
     name: config.database ?? '',

@@ -1,13 +1,20 @@
 /** Hooks for node-postgres, which Prisma's adapter, Drizzle, Knex, Kysely, TypeORM and Sequelize use for PostgreSQL. */
 import type { Library, LoadedModule } from '../base/library.ts';
 import type { Method, Patches } from '../base/patches.ts';
-import { callBack, type Database, hasMethods, internally, type QueryRouter, type Row } from './query.ts';
+import {
+  type Database,
+  forwardToCallback,
+  hasMethods,
+  type QueryRouter,
+  type Row,
+  wrapAsInternal,
+} from './query.ts';
 
 export const PG: Library<QueryRouter> = {
   // This also matches pg-pool.
   packages: ['pg'],
   modules: [
-    { file: 'lib/client.js', hold: holdQueries },
+    { file: 'lib/client.js', hold: interceptQueries },
     { file: 'index.js', hold: hookPool },
   ],
 };
@@ -39,7 +46,7 @@ interface QueryConfig {
 
 type ClientClass = (new (options: object) => Client) & { readonly prototype?: object };
 
-function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   const Client = exports as unknown as ClientClass;
   const { prototype = {} } = Client;
   // Other packages whose names start with `pg` have a file of this name too.
@@ -50,8 +57,8 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
     '_connect',
     (connect) =>
       function (this: Client, callback: Method) {
-        router.noteConnect();
-        const finish = router.beginWork();
+        router.onConnect();
+        const finish = router.beginBackgroundWork();
         const done = (...results: unknown[]) => {
           finish();
           return callback(...results);
@@ -65,7 +72,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
     (query) =>
       function (this: Client, given: string | QueryConfig | undefined, ...rest: unknown[]) {
         const isCursor = typeof given === 'object' && given?.submit !== undefined;
-        if (isCursor) router.noteUncontrolled('PostgreSQL through a cursor or stream');
+        if (isCursor) router.reportUncontrolled('PostgreSQL through a cursor or stream');
         if (!given || isCursor) return query.call(this, given, ...rest);
         const config: QueryConfig = typeof given === 'string' ? { text: given } : given;
         const callback =
@@ -74,7 +81,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
         // The properties of a query object may be getters, so inherit from it instead of copying it.
         const plain = config.callback ? Object.create(config, { callback: { writable: true } }) : given;
         const result = router.send({
-          database: describeDatabase(Client, this),
+          database: toDatabase(Client, this),
           connection: this,
           socket: this.connection?.stream,
           text: config.text ?? config.name ?? '',
@@ -82,7 +89,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
           run: async () => query.call(this, plain, values),
           rollBack: () => query.call(this, 'ROLLBACK'),
         });
-        return callback === undefined ? result : callBack(result, callback);
+        return callback === undefined ? result : forwardToCallback(result, callback);
       },
   );
 }
@@ -90,10 +97,10 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
 function hookPool({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   const { prototype = {} } = exports as { readonly prototype?: object };
   if (!('_pulseQueue' in prototype)) return;
-  for (const name of ['connect', '_release']) patches.wrap(prototype, name, internally(router));
+  for (const name of ['connect', '_release']) patches.wrap(prototype, name, wrapAsInternal(router));
 }
 
-function describeDatabase(Client: ClientClass, client: Client): Database {
+function toDatabase(Client: ClientClass, client: Client): Database {
   return {
     owner: `postgres ${client.host}:${client.port}`,
     name: client.database,

@@ -6,8 +6,8 @@ import { type Database, hasMethods, type QueryRouter, type Row } from './query.t
 export const PGLITE: Library<QueryRouter> = {
   packages: ['@electric-sql/pglite'],
   modules: [
-    { file: 'dist/index.cjs', hold: holdQueries },
-    { file: 'dist/index.js', isEsModule: true, hold: holdQueries },
+    { file: 'dist/index.cjs', hold: interceptQueries },
+    { file: 'dist/index.js', isEsModule: true, hold: interceptQueries },
   ],
 };
 
@@ -16,7 +16,7 @@ interface PGlite {
   exec(sql: string): Promise<readonly { readonly rows: readonly Row[] }[]>;
 }
 
-function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   const prototype = findPrototype(exports, 'PGlite');
   // Packages such as pglite-socket have a file of this name too.
   if (prototype === undefined && !('protocol' in exports)) return;
@@ -24,7 +24,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
   const hold = (method: Method, owner?: PGlite) =>
     function (this: PGlite, sql: string | readonly string[], ...rest: unknown[]) {
       return router.send({
-        database: describeDatabase(owner ?? this),
+        database: toDatabase(owner ?? this),
         connection: this,
         text: [sql].flat().reduce((text, part, at) => `${text}$${at}${part}`),
         values: typeof sql === 'string' ? rest[0] : rest,
@@ -43,7 +43,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
           return body(own);
         };
         const run = async (wrapped?: Method) => transaction.call(this, wrapped);
-        const database = describeDatabase(this);
+        const database = toDatabase(this);
         return router.send({
           database,
           connection: undefined,
@@ -57,7 +57,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
   );
 }
 
-function describeDatabase(owner: PGlite): Database {
+function toDatabase(owner: PGlite): Database {
   const run = async (sql: string) => (await owner.exec(sql)).at(-1)?.rows ?? [];
   return {
     owner,

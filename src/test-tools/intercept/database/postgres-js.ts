@@ -6,8 +6,8 @@ import { type Database, hasMethods, type QueryRouter, type Row } from './query.t
 export const POSTGRES_JS: Library<QueryRouter> = {
   packages: ['postgres'],
   modules: [
-    { file: 'cjs/src/index.js', hold: holdQueries },
-    { file: 'src/index.js', isEsModule: true, hold: holdQueries },
+    { file: 'cjs/src/index.js', hold: interceptQueries },
+    { file: 'src/index.js', isEsModule: true, hold: interceptQueries },
   ],
 };
 
@@ -42,7 +42,7 @@ type QueryClass = new (
   ...rest: unknown[]
 ) => Query;
 
-function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   const postgres = (exports.default ?? exports) as unknown as Postgres;
   if (typeof postgres !== 'function' || postgres.name !== 'Postgres') return;
   // The class isn't exported. This pool never connects, because its query isn't awaited.
@@ -55,7 +55,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
     (isVersion3 ? new Query([sql], [], handler, () => {}, {}) : new Query([sql], [], handler, {})).simple();
   const describeDatabase = (handler: Handler): Database | undefined => {
     const { options } = handler;
-    if (options !== undefined) return describeByOptions(postgres, options);
+    if (options !== undefined) return databaseFromOptions(postgres, options);
     const open = () => ({ kind: 'postgres' as const, run: async (sql: string) => runOn(handler, sql) });
     return isPool(handler) ? { owner: handler, name: 'PostgreSQL', open } : undefined;
   };
@@ -69,7 +69,7 @@ function holdQueries({ exports }: LoadedModule, router: QueryRouter, patches: Pa
         if (this.executed || !(isVersion3 || handler.options)) return handle.call(this);
         const hold = (query: Query) => {
           query.handler = handler;
-          holdQuery(router, query, {
+          interceptQuery(router, query, {
             database: describeDatabase(handler),
             rollBack: () => runOn(handler, 'rollback'),
           });
@@ -85,14 +85,14 @@ function isPool(handler: Handler): boolean {
   return handler.options === undefined ? /\bending\b/.test(String(handler)) : handler.name === 'handler';
 }
 
-function holdQuery(
+function interceptQuery(
   router: QueryRouter,
   query: Query,
   target: { database: Database | undefined; rollBack(): unknown },
 ): void {
   const { handler, resolve, reject } = query;
   if (query.cursorFn || query.forEachFn || query.streaming) {
-    router.noteUncontrolled('PostgreSQL through a cursor or stream');
+    router.reportUncontrolled('PostgreSQL through a cursor or stream');
     handler(query);
     return;
   }
@@ -118,7 +118,7 @@ function holdQuery(
     );
 }
 
-function describeByOptions(postgres: Postgres, options: Options): Database {
+function databaseFromOptions(postgres: Postgres, options: Options): Database {
   return {
     owner: `postgres ${options.host[0]}:${options.port[0]}`,
     name: options.database,

@@ -68,13 +68,13 @@ export interface QueryRouter {
    */
   runInternally(method: Method, self: unknown, args: readonly unknown[]): unknown;
   /** Reports work that can't be blocked by a caller, such as a handshake. Call the result when it has finished. */
-  beginWork(): () => void;
+  beginBackgroundWork(): () => void;
   /** Reports that the running code opens a connection. */
-  noteConnect(): void;
+  onConnect(): void;
   /** Reports a use of the driver that can't be scheduled. */
-  noteUncontrolled(description: string): void;
+  reportUncontrolled(description: string): void;
   /** Reports a driver that is loaded, but has a version that the hooks don't fit. */
-  noteUnhooked(driver: string): void;
+  reportUnhooked(driver: string): void;
 }
 
 /** Checks that a driver has the methods that its hooks need. If it doesn't, the router is told. */
@@ -85,12 +85,12 @@ export function hasMethods(
   names: readonly string[],
 ): owner is object {
   const hasAll = names.every((name) => typeof Reflect.get(Object(owner), name) === 'function');
-  if (!hasAll) router.noteUnhooked(driver);
+  if (!hasAll) router.reportUnhooked(driver);
   return hasAll;
 }
 
 /** Returns a wrapper that runs a method with `runInternally`. */
-export function internally(router: QueryRouter): (method: Method) => Method {
+export function wrapAsInternal(router: QueryRouter): (method: Method) => Method {
   return (method) =>
     function (this: unknown, ...args: unknown[]) {
       return router.runInternally(method, this, args);
@@ -98,7 +98,7 @@ export function internally(router: QueryRouter): (method: Method) => Method {
 }
 
 /** Passes the outcome of a promise to a Node-style callback. */
-export function callBack(promise: Promise<unknown>, callback: Method): void {
+export function forwardToCallback(promise: Promise<unknown>, callback: Method): void {
   promise.then(
     (result) => callback(null, result),
     (error: unknown) => callback(error),

@@ -28,7 +28,7 @@ function watchDriver([name, file, className, methods]: Driver): Library<QueryRou
   const hold = ({ exports }: LoadedModule, router: QueryRouter, patches: Patches) => {
     const prototype = className === '' ? exports.prototype : findPrototype(exports, className);
     if (hasMethods(router, name, prototype, methods))
-      watch(prototype, methods, () => router.noteUncontrolled(`a database of ${name}`), patches);
+      watch(prototype, methods, () => router.reportUncontrolled(`a database of ${name}`), patches);
   };
   return { packages: [name], modules: [{ file, hold }] };
 }
@@ -40,8 +40,8 @@ interface SqlJsDatabase {
 
 /** sql.js exports a function that starts it once, and always returns the same promise for its classes. */
 function watchSqlJs({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
-  const note = () => router.noteUncontrolled('a database of sql.js');
-  const finish = router.beginWork();
+  const note = () => router.reportUncontrolled('a database of sql.js');
+  const finish = router.beginBackgroundWork();
   const watchClasses = async () => {
     const { Database } = await (exports.default as () => Promise<{ Database: new () => SqlJsDatabase }>)();
     // The class of statements isn't exported.
@@ -53,7 +53,7 @@ function watchSqlJs({ exports }: LoadedModule, router: QueryRouter, patches: Pat
     watch(Database.prototype, ['run', 'exec'], note, patches);
   };
   void watchClasses()
-    .catch(() => router.noteUnhooked('sql.js'))
+    .catch(() => router.reportUnhooked('sql.js'))
     .finally(finish);
 }
 
@@ -65,7 +65,7 @@ export function watchNodeSqlite(router: QueryRouter, patches: Patches): boolean 
   };
   if (!moduleLoadList?.includes('NativeModule sqlite')) return false;
   const sqlite = Object(getBuiltinModule?.('node:sqlite'));
-  const note = () => router.noteUncontrolled('a database of node:sqlite');
+  const note = () => router.reportUncontrolled('a database of node:sqlite');
   watch(findPrototype(sqlite, 'StatementSync') ?? {}, ['run', 'get', 'all', 'iterate'], note, patches);
   watch(findPrototype(sqlite, 'DatabaseSync') ?? {}, ['exec'], note, patches);
   return true;

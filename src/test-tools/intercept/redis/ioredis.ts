@@ -4,31 +4,32 @@
  */
 import type { EventEmitter } from 'node:events';
 import type * as ioredis from 'ioredis';
-import { noteScriptCalls } from '../../../base/debug/script-caller.ts';
-import { ioredisConnector } from '../../../embedded/topology/ioredis-connector.ts';
+import { recordScriptCalls } from '../../../base/debug/script-caller.ts';
+import { createIoredisConnector } from '../../../embedded/topology/ioredis-connector.ts';
 import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
 import type { Patches } from '../base/patches.ts';
 import type { AddressRouter, ClientControl, CommandRouter } from '../base/router.ts';
 
-const SUPPORTED = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
+const SUPPORTED_VERSIONS = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
 
 export const IOREDIS: RedisLibrary = {
   packages: ['ioredis', 'iovalkey'],
-  connectsIn: (file) =>
+  isConnectFrame: (file) =>
     /\/built\/(connectors\/(StandaloneConnector|SentinelConnector\/index)|cluster\/index)\.js$/.test(file),
   modules: [
     // ioredis 4 defines the `Redis` class in the second file.
     ...['built/Redis.js', 'built/redis/index.js'].map((file) => ({
       file,
       redirect: redirectClients,
-      hold: holdCommands,
+      hold: interceptCommands,
     })),
     // The first releases of ioredis 4 export the class itself. They have no `Connector`, so the socket hook redirects them.
     {
       file: 'built/redis.js',
-      hold: (module, ...rest) => holdCommands({ ...module, exports: { default: module.exports } }, ...rest),
+      hold: (module, ...rest) =>
+        interceptCommands({ ...module, exports: { default: module.exports } }, ...rest),
     },
     {
       file: 'built/cluster/index.js',
@@ -60,7 +61,7 @@ const MAX_ARGUMENTS = 3;
  * `Cluster`, `default` and the properties in `own`.
  */
 export function embedIoredis(real: typeof ioredis, router: AddressRouter, own: object = {}): EmbeddedIoredis {
-  noteScriptCalls(clientClassOf(real).prototype, 'sendCommand', toArgumentList);
+  recordScriptCalls(clientClassOf(real).prototype, 'sendCommand', toArgumentList);
   const Cluster = embedCluster(real.Cluster, router);
   const properties: Record<string | symbol, unknown> = { ...own, Cluster };
   const Redis = new Proxy(clientClassOf(real), {
@@ -77,17 +78,19 @@ export function embedIoredis(real: typeof ioredis, router: AddressRouter, own: o
 
 /** Makes every client of the real class connect to the router's servers, whichever form of the constructor creates it. */
 function redirectClients(exported: { default: object }, router: AddressRouter): void {
-  const prototype = expectMembers(SUPPORTED, findPrototype(exported, 'default'), ['parseOptions']) as {
+  const prototype = expectMembers(SUPPORTED_VERSIONS, findPrototype(exported, 'default'), [
+    'parseOptions',
+  ]) as {
     options: Options;
     parseOptions(...args: unknown[]): void;
   };
-  noteScriptCalls(prototype, 'sendCommand', toArgumentList);
+  recordScriptCalls(prototype, 'sendCommand', toArgumentList);
   const { parseOptions } = prototype;
   prototype.parseOptions = function (...args) {
     parseOptions.apply(this, args);
     const { options } = this;
     if (options.Connector || (!options.sentinels && router.isReal(toAddress(options)))) return;
-    const group = groupOptions(options, router);
+    const group = replicaSetOptions(options, router);
     if (group !== undefined) Object.assign(options, group);
     // Make `Connector` non-enumerable, so that tests can still compare `client.options` with the options they passed.
     else
@@ -105,7 +108,7 @@ function embedArguments(given: readonly unknown[], router: AddressRouter): reado
   const args = given.slice(0, MAX_ARGUMENTS).filter((each) => each !== undefined && each !== null);
   const objects = args.filter((each): each is Options => typeof each === 'object');
   const options: Options = Object.assign({}, ...[...objects].reverse());
-  const added = groupOptions(options, router) ?? {
+  const added = replicaSetOptions(options, router) ?? {
     Connector: options.Connector ?? serverConnector(router),
   };
   const [first] = objects;
@@ -137,7 +140,7 @@ function lazyConnector(
  * Overrides that clear the options which only make sense for the application's real servers, such as credentials and
  * TLS.
  */
-const PRODUCTION_OPTIONS = {
+const CLEARED_PRODUCTION_OPTIONS = {
   username: undefined,
   password: undefined,
   sentinelUsername: undefined,
@@ -150,10 +153,10 @@ const PRODUCTION_OPTIONS = {
 /**
  * Returns options that connect a Sentinel client to `servers.replicaSet`, or undefined if no replica set is reachable.
  */
-function groupOptions(options: Options, router: AddressRouter): object | undefined {
+function replicaSetOptions(options: Options, router: AddressRouter): object | undefined {
   if (!options.sentinels || router.replicaSet === undefined) return undefined;
   if (!router.isReachable(sentinelAddresses(options))) return undefined;
-  return { ...PRODUCTION_OPTIONS, ...router.replicaSet.ioredis() };
+  return { ...CLEARED_PRODUCTION_OPTIONS, ...router.replicaSet.ioredis() };
 }
 
 const SENTINEL_PORT = 26_379;
@@ -196,7 +199,7 @@ function clusterOptions(
   if (router.cluster === undefined)
     return { Connector: lazyConnector((place) => router.connectToCluster(addresses, place)) };
   const [, { redisOptions }] = router.cluster.ioredis();
-  const Connector = ioredisConnector((address) => {
+  const Connector = createIoredisConnector((address) => {
     const node = router.findClusterNode(addresses, address);
     return node && new redisOptions.Connector(node);
   }) as ConnectorClass;
@@ -211,9 +214,11 @@ const skipDnsLookup: ioredis.DNSLookupFunction = (name, done) => done(null, name
  * whenever it is assigned.
  */
 function keepSubscriberInProcess(cluster: object, Connector: ConnectorClass): void {
-  const owner = expectMembers(SUPPORTED, (cluster as { subscriber?: { subscriber: unknown } }).subscriber, [
-    'subscriber',
-  ]);
+  const owner = expectMembers(
+    SUPPORTED_VERSIONS,
+    (cluster as { subscriber?: { subscriber: unknown } }).subscriber,
+    ['subscriber'],
+  );
   let current = owner.subscriber;
   Object.defineProperty(owner, 'subscriber', {
     get: () => current,
@@ -229,8 +234,11 @@ type Stream = EventEmitter & { destroy(): void };
 const ignore = (): void => {};
 
 /** Holds each command in `sendCommand`, before it is queued on the connection. */
-function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {
-  const prototype = expectMembers(SUPPORTED, findPrototype(exports, 'default'), ['connect', 'sendCommand']);
+function interceptCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {
+  const prototype = expectMembers(SUPPORTED_VERSIONS, findPrototype(exports, 'default'), [
+    'connect',
+    'sendCommand',
+  ]);
   const connector = (client: Ioredis) => connectorFor(client.connector, router, state);
   const state = { isActive: true };
   patches.onUndo(() => Object.assign(state, { isActive: false }));
@@ -239,7 +247,7 @@ function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches:
     'connect',
     (connect) =>
       function (this: Ioredis, ...args: unknown[]) {
-        router.noteConnect(this);
+        router.onConnect(this);
         this.connector = connector(this);
         return connect.apply(this, args);
       },
@@ -254,9 +262,9 @@ function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches:
             router.nameScript(sha, name.replace(/:[\d.]+$/, ''));
         // With `lazyConnect`, the first command connects.
         if (this.status === 'wait') this.connect().catch(ignore);
-        const isHeld = router.intercept(controlIoredis(this), {
+        const isHeld = router.intercept(createIoredisControl(this), {
           name: command.name,
-          words: () => [command.name, ...command.args],
+          argv: () => [command.name, ...command.args],
           // Don't pass the pipeline's stream, which would buffer each command until the last one is sent.
           send: (defer) => {
             const { resolve, reject } = command;
@@ -272,7 +280,7 @@ function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches:
         // commands.
         if (this.options.enableAutoPipelining) {
           patches.assign(this.options, { enableAutoPipelining: false });
-          router.noteChange();
+          router.onHookChange();
         }
         return command.promise;
       },
@@ -332,12 +340,12 @@ function connectorFor(current: Connector, router: CommandRouter, state: { isActi
   };
 }
 
-function controlIoredis(client: Ioredis): ClientControl {
+function createIoredisControl(client: Ioredis): ClientControl {
   return {
     client,
     isReady: () => client.status === 'ready',
     isClosed: () => client.status === 'end',
-    redial: () => {
+    reconnect: () => {
       if (client.reconnectTimeout) clearTimeout(client.reconnectTimeout);
       client.reconnectTimeout = null;
       // Setting `prevCondition` makes ioredis restore the selected database and subscriptions, as it does after a lost
@@ -347,7 +355,7 @@ function controlIoredis(client: Ioredis): ClientControl {
       client.status = 'reconnecting';
       client.connect().catch(ignore);
     },
-    rest: () => {
+    disconnectUntilNextCommand: () => {
       discard(client.stream);
       client.status = 'wait';
     },

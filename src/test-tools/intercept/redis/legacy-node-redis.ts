@@ -11,11 +11,11 @@ import type { ClientControl, CommandRouter } from '../base/router.ts';
 
 export const LEGACY_NODE_REDIS: RedisLibrary = {
   packages: ['redis'],
-  connectsIn: (file, functionName) => file.endsWith('/index.js') && /\bcreate_stream$/.test(functionName),
-  modules: [{ file: 'index.js', hold: holdCommands }],
+  isConnectFrame: (file, functionName) => file.endsWith('/index.js') && /\bcreate_stream$/.test(functionName),
+  modules: [{ file: 'index.js', hold: interceptCommands }],
 };
 
-function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {
+function interceptCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {
   const prototype = findPrototype(exports, 'RedisClient');
   // Many packages have a name that starts with `redis`, and an index.js.
   if (prototype === undefined || !('on_connect' in prototype)) return;
@@ -27,8 +27,8 @@ function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches:
     (sendCommand) =>
       function (this: LegacyClient, command: { command: string; args: readonly unknown[] }) {
         const send = () => sendCommand.call(this, command);
-        const words = () => [command.command, ...command.args];
-        return router.intercept(controlLegacy(this), { name: command.command, words, send }) || send();
+        const argv = () => [command.command, ...command.args];
+        return router.intercept(createLegacyControl(this), { name: command.command, argv, send }) || send();
       },
   );
 }
@@ -41,12 +41,12 @@ interface LegacyClient {
   create_stream(): void;
 }
 
-function controlLegacy(client: LegacyClient): ClientControl {
+function createLegacyControl(client: LegacyClient): ClientControl {
   return {
     client,
     isReady: () => client.ready,
     isClosed: () => client.closing,
-    redial: () => {
+    reconnect: () => {
       if (client.retry_timer) clearTimeout(client.retry_timer);
       Object.assign(client, { ready: false, connected: false, retry_timer: null });
       client.create_stream();

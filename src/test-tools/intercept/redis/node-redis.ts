@@ -5,8 +5,8 @@
 
 import type { EventEmitter } from 'node:events';
 import type * as redis from 'redis';
-import { isDebugged, noteScriptCalls } from '../../../base/debug/script-caller.ts';
-import { nextTurn } from '../../../base/event-loop.ts';
+import { isDebugged, recordScriptCalls } from '../../../base/debug/script-caller.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../base/address.ts';
 import {
   expectMembers,
@@ -24,32 +24,32 @@ import {
   type Route,
 } from '../base/router.ts';
 
-const SUPPORTED = 'node-redis 2.6 to 6';
+const SUPPORTED_VERSIONS = 'node-redis 2.6 to 6';
 
 export const NODE_REDIS: RedisLibrary = {
   packages: ['@redis/client', '@node-redis/client', '@valkey/client'],
-  connectsIn: (file) =>
+  isConnectFrame: (file) =>
     /\/@(redis|node-redis|valkey)\/client\/dist\/lib\/client\/(socket|enterprise-maintenance-manager)\.js$/.test(
       file,
     ),
   modules: [
-    ...(isDebugged() ? [{ file: 'dist/lib/client/commands-queue.js', redirect: noteCallers }] : []),
-    { file: 'dist/lib/client/socket.js', hold: holdCommands },
-    { file: 'dist/lib/cluster/index.js', redirect: wrappingCreate(embedClusterOptions) },
-    { file: 'dist/lib/sentinel/index.js', redirect: wrappingCreate(embedSentinelOptions) },
+    ...(isDebugged() ? [{ file: 'dist/lib/client/commands-queue.js', redirect: recordScriptCallers }] : []),
+    { file: 'dist/lib/client/socket.js', hold: interceptCommands },
+    { file: 'dist/lib/cluster/index.js', redirect: patchCreateMethod(embedClusterOptions) },
+    { file: 'dist/lib/sentinel/index.js', redirect: patchCreateMethod(embedSentinelOptions) },
     {
       // Disable the handshake for Redis Enterprise. It does a DNS lookup of the host name, which may not exist in a test.
       file: 'dist/lib/client/enterprise-maintenance-manager.js',
       redirect: (exported) =>
-        void Object.assign(expectMembers(SUPPORTED, exported.default, ['getHandshakeCommand']), {
+        void Object.assign(expectMembers(SUPPORTED_VERSIONS, exported.default, ['getHandshakeCommand']), {
           getHandshakeCommand: async () => undefined,
         }),
     },
   ],
 };
 
-function noteCallers(exported: { default: object }): void {
-  noteScriptCalls(
+function recordScriptCallers(exported: { default: object }): void {
+  recordScriptCalls(
     findPrototype(exported, 'default') ?? {},
     'addCommand',
     (words: readonly unknown[]) => words,
@@ -57,9 +57,9 @@ function noteCallers(exported: { default: object }): void {
 }
 
 /** Returns a patch that passes the options of a class's static `create` method through `embed`. */
-function wrappingCreate<Options>(embed: (options: Options, router: AddressRouter) => Options) {
+function patchCreateMethod<Options>(embed: (options: Options, router: AddressRouter) => Options) {
   return (exported: { default: object }, router: AddressRouter): void => {
-    const owner = expectMembers(SUPPORTED, exported.default, ['create']) as {
+    const owner = expectMembers(SUPPORTED_VERSIONS, exported.default, ['create']) as {
       create(options: Options): unknown;
     };
     const { create } = owner;
@@ -104,7 +104,7 @@ function refuseVersion3(): never {
  * Factories for node-redis 3 and earlier. An application may import the module without using it, so only creating a
  * client throws.
  */
-const WITHOUT_CLIENTS: Factories & { readonly RedisClient: unknown } = {
+const UNSUPPORTED_VERSION_FACTORIES: Factories & { readonly RedisClient: unknown } = {
   createClient: refuseVersion3,
   createClientPool: refuseVersion3,
   createCluster: refuseVersion3,
@@ -114,14 +114,14 @@ const WITHOUT_CLIENTS: Factories & { readonly RedisClient: unknown } = {
 
 /** Wraps the factories of an installed node-redis so that their clients connect to the router's servers. */
 export function embedNodeRedis(real: Factories, router: AddressRouter): Factories {
-  if (!('createCluster' in real)) return WITHOUT_CLIENTS;
+  if (!('createCluster' in real)) return UNSUPPORTED_VERSION_FACTORIES;
   const embed = (options?: ClientOptions): ClientOptions =>
     withRoute(options, (given) => router.openSocket(given));
   const { createClient, createClientPool, createCluster, createSentinel } = real as unknown as Readonly<
     Record<keyof Factories, (options: object, pool?: object) => object>
   >;
   return {
-    createClient: (options?: ClientOptions) => withDuplicates(createClient(embed(options)), embed),
+    createClient: (options?: ClientOptions) => wrapDuplicate(createClient(embed(options)), embed),
     createClientPool: (options?: ClientOptions, pool?: object) => createClientPool(embed(options), pool),
     createCluster: (options: ClusterOptions) => createCluster(embedClusterOptions(options, router)),
     createSentinel: (options: SentinelOptions) => createSentinel(embedSentinelOptions(options, router)),
@@ -129,12 +129,12 @@ export function embedNodeRedis(real: Factories, router: AddressRouter): Factorie
 }
 
 /** Wraps `duplicate`, because `duplicate({ socket })` replaces the socket options and would drop the route. */
-function withDuplicates(client: object, embed: (options?: ClientOptions) => ClientOptions): object {
+function wrapDuplicate(client: object, embed: (options?: ClientOptions) => ClientOptions): object {
   const own = client as { duplicate(options?: ClientOptions): object };
   const { duplicate } = own;
   own.duplicate = function (this: object, options) {
     const isElsewhere = options?.url !== undefined || (options !== undefined && 'socket' in options);
-    return withDuplicates(duplicate.call(this, isElsewhere ? embed(options) : options), embed);
+    return wrapDuplicate(duplicate.call(this, isElsewhere ? embed(options) : options), embed);
   };
   return client;
 }
@@ -218,17 +218,20 @@ function toHostAndPort(address: Address): ConnectOptions {
 const ignore = (): void => {};
 
 /** Holds each command before it enters the client's queue. */
-function holdCommands({ exports, sibling }: LoadedModule, router: CommandRouter, patches: Patches): void {
-  const socketPrototype = expectMembers(SUPPORTED, findPrototype(exports, 'default'), ['isOpen', 'connect']);
-  const queuePrototype = expectMembers(SUPPORTED, findPrototype(sibling('commands-queue.js'), 'default'), [
-    'addCommand',
-    'subscribe',
-  ]);
-  const { get: isOpen } = expectMembers(
-    SUPPORTED,
-    Object.getOwnPropertyDescriptor(socketPrototype, 'isOpen'),
-    ['get'],
+function interceptCommands(
+  { exports, sibling }: LoadedModule,
+  router: CommandRouter,
+  patches: Patches,
+): void {
+  const exported = findPrototype(exports, 'default');
+  const socketPrototype = expectMembers(SUPPORTED_VERSIONS, exported, ['isOpen', 'connect']);
+  const queuePrototype = expectMembers(
+    SUPPORTED_VERSIONS,
+    findPrototype(sibling('commands-queue.js'), 'default'),
+    ['addCommand', 'subscribe'],
   );
+  const isOpenProperty = Object.getOwnPropertyDescriptor(socketPrototype, 'isOpen');
+  const { get: isOpen } = expectMembers(SUPPORTED_VERSIONS, isOpenProperty, ['get']);
   // The client's socket and queue are private fields. The client reads `socket.isOpen` just before it queues a
   // command, so that getter tells us which socket the command is for.
   let socket: RedisSocket | undefined;
@@ -253,11 +256,11 @@ function holdCommands({ exports, sibling }: LoadedModule, router: CommandRouter,
           resolve(defer === undefined ? reply : reply.finally(() => new Promise<void>(defer)));
           // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a
           // transaction can be queued first.
-          nextTurn(() => own.emit('drain'));
+          realSetImmediate(() => own.emit('drain'));
         };
-        const isHeld = router.intercept(controlNodeRedis(socket), {
+        const isHeld = router.intercept(createNodeRedisControl(socket), {
           name: words[0],
-          words: () => words,
+          argv: () => words,
           send,
         });
         return isHeld ? new Promise((settle) => (resolve = settle)) : add();
@@ -268,7 +271,7 @@ function holdCommands({ exports, sibling }: LoadedModule, router: CommandRouter,
     'subscribe',
     (subscribe) =>
       function (this: object, ...args: unknown[]) {
-        if (socket?.isOpen) router.adopt(controlNodeRedis(socket));
+        if (socket?.isOpen) router.adopt(createNodeRedisControl(socket));
         return subscribe.apply(this, args);
       },
   );
@@ -283,12 +286,12 @@ interface RedisSocket extends EventEmitter {
   disconnect(): unknown;
 }
 
-function controlNodeRedis(socket: RedisSocket): ClientControl {
+function createNodeRedisControl(socket: RedisSocket): ClientControl {
   return {
     client: socket,
     isReady: () => socket.isReady,
     isClosed: () => !socket.isOpen,
-    redial: () => {
+    reconnect: () => {
       if (socket.destroy === undefined) socket.disconnect();
       else socket.destroy();
       socket.connect().catch(ignore);

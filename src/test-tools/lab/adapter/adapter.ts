@@ -134,7 +134,7 @@ export interface ClientContext {
 export type Level = 'port' | 'socket';
 
 /** The properties that every adapter uses to describe its library. */
-export interface AdapterFacts {
+export interface AdapterMetadata {
   /** The library's name in reports and replay tokens. */
   readonly name: string;
   /** Whether the library issues fencing tokens. If so, implement {@link LockLibrary.token}. */
@@ -170,7 +170,7 @@ export interface AdapterFacts {
  * An adapter for a library that talks to Redis through tidelock's `Instance` interface. Most libraries need a
  * {@link ClientAdapter}.
  */
-export interface PortAdapter extends AdapterFacts {
+export interface PortAdapter extends AdapterMetadata {
   /** Starts the library. Called once for each simulated process, and again when a process restarts. */
   readonly start: (context: PortContext) => LockLibrary;
 }
@@ -198,7 +198,7 @@ export interface PortAdapter extends AdapterFacts {
  * };
  * ```
  */
-export interface ClientAdapter extends AdapterFacts {
+export interface ClientAdapter extends AdapterMetadata {
   /**
    * The package from which the lab creates real clients at the `socket` level: `'ioredis'`, `'redis'`, or `'ioredis6'`
    * for ioredis 6 installed under that alias.

@@ -1,7 +1,7 @@
 /** The adapter for redlock 4 (node-redlock). It uses the library's defaults, except for the retry settings. */
 import type { World } from '../../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
-import { plainLock, retriesWithin } from './retry-interval.ts';
+import { createPlainLockReader, planRetries } from './retry-interval.ts';
 
 /** The part of redlock 4's API that the adapter uses. */
 interface Redlock4 {
@@ -21,10 +21,10 @@ export function redlock4Adapter(packageName = 'redlock4'): ClientAdapter {
     name: 'redlock@4',
     fenced: false,
     client: 'ioredis',
-    readLock: plainLock(),
+    readLock: createPlainLockReader(),
     startOn: ({ require, clients, terms, world }) => {
       const Redlock = require(packageName) as Constructor;
-      const { delayMs, tries } = retriesWithin(terms.waitMs);
+      const { delayMs, tries } = planRetries(terms.waitMs);
       const locks = new Redlock(clients, { retryCount: tries, retryDelay: delayMs, retryJitter: delayMs });
       locks.on('clientError', () => {});
       return wrapLibrary(locks, world);

@@ -4,7 +4,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
-import { plainLock, retriesWithin } from './retry-interval.ts';
+import { createPlainLockReader, planRetries } from './retry-interval.ts';
 
 /** The part of redlock 5's API that the adapters use. */
 interface Redlock5 {
@@ -31,7 +31,7 @@ type Constructor = new (clients: readonly unknown[], options: object) => Redlock
 const DEFAULT_EXTENSION_THRESHOLD_MS = 500;
 const MIN_TTL_ABOVE_THRESHOLD_MS = 100;
 
-const REFUSALS = new Set(['ExecutionError', 'ResourceLockedError']);
+const CONTENTION_ERROR_NAMES = new Set(['ExecutionError', 'ResourceLockedError']);
 
 export function redlock5Adapter(): ClientAdapter {
   return createAdapter('redlock@5', 'redlock', (exports) => (exports as { default: Constructor }).default);
@@ -51,10 +51,10 @@ function createAdapter(
     name,
     fenced: false,
     client: 'ioredis',
-    readLock: plainLock(),
+    readLock: createPlainLockReader(),
     startOn: ({ require, clients, terms, world }) => {
       const Redlock = constructorOf(require(packageName));
-      const { delayMs, tries } = retriesWithin(terms.waitMs);
+      const { delayMs, tries } = planRetries(terms.waitMs);
       const locks = new Redlock(clients, { retryCount: tries, retryDelay: delayMs, retryJitter: delayMs });
       locks.on('error', () => {});
       return wrapLibrary(locks, world, terms.ttlMs);
@@ -75,6 +75,6 @@ function wrapLibrary(locks: Redlock5, world: World, ttlMs: number): LockLibrary<
         ),
     }),
     remainingMs: ({ expiration }) => expiration - world.nowMs(),
-    isRefusal: (error) => REFUSALS.has((error as Error | undefined)?.name ?? ''),
+    isRefusal: (error) => CONTENTION_ERROR_NAMES.has((error as Error | undefined)?.name ?? ''),
   };
 }

@@ -17,7 +17,7 @@ export interface RetryPlan {
 }
 
 /** Chooses a retry delay and count that add up to `waitMs`. */
-export function retriesWithin(waitMs: number): RetryPlan {
+export function planRetries(waitMs: number): RetryPlan {
   const delayMs = Math.max(
     MIN_RETRY_DELAY_MS,
     Math.min(DEFAULT_RETRY_DELAY_MS, Math.floor(waitMs / MIN_TRIES)),
@@ -29,7 +29,7 @@ export function retriesWithin(waitMs: number): RetryPlan {
  * Creates an adapter's `readLock` function for the usual way to store a lock: the key is `prefix` followed by the
  * resource's name, and the value identifies the holder.
  */
-export function plainLock(prefix = ''): LockKeyReader {
+export function createPlainLockReader(prefix = ''): LockKeyReader {
   return (key, holder) =>
     key.startsWith(prefix) ? { resource: key.slice(prefix.length), holder } : undefined;
 }

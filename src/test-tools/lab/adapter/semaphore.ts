@@ -3,7 +3,7 @@
  * locks automatically and reports a loss through a callback, so its locks have no deadline.
  */
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
-import { plainLock, retriesWithin } from './retry-interval.ts';
+import { createPlainLockReader, planRetries } from './retry-interval.ts';
 
 /** The part of redis-semaphore's API that the adapter uses. */
 interface Semaphore {
@@ -23,7 +23,7 @@ interface Mutex {
   acquire(signal?: AbortSignal): Promise<void>;
   release(): Promise<void>;
 }
-interface Held {
+interface HeldMutex {
   readonly mutex: Mutex;
   readonly lost: AbortController;
 }
@@ -38,10 +38,10 @@ export function semaphoreAdapter(kind: SemaphoreKind = 'RedlockMutex', permits =
     fenced: false,
     permits,
     client: 'ioredis',
-    readLock: plainLock('mutex:'),
+    readLock: createPlainLockReader('mutex:'),
     startOn: ({ require, clients, terms }) => {
       const exports = require('redis-semaphore') as Semaphore;
-      const { delayMs } = retriesWithin(terms.waitMs);
+      const { delayMs } = planRetries(terms.waitMs);
       const lockOf = (resource: string, options: object) =>
         createMutex(exports, kind, {
           clients,
@@ -82,7 +82,7 @@ function createMutex(
 function wrapLibrary(
   mutexOf: (resource: string, options: object) => Mutex,
   isRefusal: (error: unknown) => boolean,
-): LockLibrary<Held> {
+): LockLibrary<HeldMutex> {
   return {
     acquire: async ({ resource, ttlMs, waitMs, signal }) => {
       const lost = new AbortController();

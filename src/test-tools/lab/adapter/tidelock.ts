@@ -84,8 +84,8 @@ export function tidelockAdapter({
         kind === undefined && !sharing,
       );
     },
-    readLock,
-    ...(sharing && { readReader }),
+    readLock: parseLockKey,
+    ...(sharing && { readReader: parseReaderMember }),
   };
 }
 
@@ -132,7 +132,7 @@ function servicesOf(locks: QuorumLocks): Pick<LockLibrary<Lock>, 'runOnce' | 'el
 }
 
 /** A lock's key is `lock:{resource}` and its value is `holder|token`. A permit's key is `lock:permit:n:{resource}`. */
-const readLock: LockKeyReader = (key, value) => {
+const parseLockKey: LockKeyReader = (key, value) => {
   // This is a hot path. Fencing counters and tombstones are written as often as locks, so reject them first: their keys
   // don't end in `}`. For the same reason, plain lock keys are parsed with `slice` instead of a regular expression.
   if (!key.endsWith('}')) return undefined;
@@ -142,7 +142,7 @@ const readLock: LockKeyReader = (key, value) => {
 };
 
 /** Readers are members of a sorted set at the lock's key. The member `!` only marks a waiting writer. */
-const readReader: LockKeyReader = (key, reader) => {
+const parseReaderMember: LockKeyReader = (key, reader) => {
   const resource = /^lock:\{(.+)\}$/.exec(key)?.[1];
   return resource === undefined || reader === '!' ? undefined : { resource, holder: reader };
 };

@@ -4,7 +4,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
-import { plainLock, retriesWithin } from './retry-interval.ts';
+import { createPlainLockReader, planRetries } from './retry-interval.ts';
 
 /** The part of redlock-universal's API that the adapter uses. */
 interface Universal {
@@ -21,11 +21,11 @@ interface Handle {
   readonly acquiredAt: number;
   readonly ttl: number;
 }
-interface Held {
+interface HeldHandle {
   readonly lock: UniversalLock;
   readonly handle: Handle;
   /** The time at which the lock expires, on the wall clock of the simulated process. */
-  endsMs: number;
+  expiresAtMs: number;
 }
 
 export function universalAdapter(): ClientAdapter {
@@ -33,11 +33,11 @@ export function universalAdapter(): ClientAdapter {
     name: 'redlock-universal',
     fenced: false,
     client: 'ioredis',
-    readLock: plainLock(),
+    readLock: createPlainLockReader(),
     startOn: ({ require, clients, terms, world }) => {
       const { IoredisAdapter, createRedlock } = require('redlock-universal') as Universal;
       const adapters = clients.map((client) => new IoredisAdapter(client));
-      const { delayMs, tries } = retriesWithin(terms.waitMs);
+      const { delayMs, tries } = planRetries(terms.waitMs);
       const lockOf = (key: string, ttl: number) =>
         createRedlock({ adapters, key, ttl, retryAttempts: tries, retryDelay: delayMs });
       return wrapLibrary(lockOf, world);
@@ -45,22 +45,25 @@ export function universalAdapter(): ClientAdapter {
   };
 }
 
-function wrapLibrary(lockOf: (key: string, ttlMs: number) => UniversalLock, world: World): LockLibrary<Held> {
+function wrapLibrary(
+  lockOf: (key: string, ttlMs: number) => UniversalLock,
+  world: World,
+): LockLibrary<HeldHandle> {
   return {
     acquire: async ({ resource, ttlMs }) => {
       const lock = lockOf(resource, ttlMs);
       const handle = await lock.acquire();
-      return { lock, handle, endsMs: handle.acquiredAt + handle.ttl };
+      return { lock, handle, expiresAtMs: handle.acquiredAt + handle.ttl };
     },
     extend: async (held, ttlMs) => {
       const askedMs = world.nowMs();
       if (!(await held.lock.extend(held.handle, ttlMs))) throw new Error('not extended');
-      held.endsMs = askedMs + ttlMs;
+      held.expiresAtMs = askedMs + ttlMs;
       return held;
     },
     release: ({ lock, handle }) => lock.release(handle),
     using: ({ resource, ttlMs }, callback) => lockOf(resource, ttlMs).using((signal) => callback({ signal })),
-    remainingMs: ({ endsMs }) => endsMs - world.nowMs(),
+    remainingMs: ({ expiresAtMs }) => expiresAtMs - world.nowMs(),
     isRefusal: (error) => (error as Error | undefined)?.name === 'LockAcquisitionError',
   };
 }

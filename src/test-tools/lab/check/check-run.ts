@@ -5,40 +5,40 @@
 import type { History } from '../history/history.ts';
 import { AssumptionChecker, type Breach } from './budget.ts';
 import { type RunFacts, readFacts } from './facts/run-facts.ts';
-import { bypass } from './guarantee/bypass.ts';
-import { clean } from './guarantee/clean.ts';
-import { deadline } from './guarantee/deadline.ts';
-import { exclusion } from './guarantee/exclusion.ts';
-import { failover } from './guarantee/failover.ts';
-import { lostUpdate } from './guarantee/lost-update.ts';
-import { oncePerPeriod, oneAdopter } from './guarantee/once.ts';
-import { orphans } from './guarantee/orphan.ts';
-import { permits } from './guarantee/permit.ts';
-import { progress } from './guarantee/progress.ts';
-import { readersWriters } from './guarantee/read-write.ts';
-import { settles } from './guarantee/settle.ts';
-import { tokens } from './guarantee/token.ts';
-import { told } from './guarantee/told.ts';
+import { bypassChecker } from './guarantee/bypass.ts';
+import { cleanChecker } from './guarantee/clean.ts';
+import { deadlineChecker } from './guarantee/deadline.ts';
+import { exclusionChecker } from './guarantee/exclusion.ts';
+import { failoverChecker } from './guarantee/failover.ts';
+import { lostUpdateChecker } from './guarantee/lost-update.ts';
+import { oncePerPeriodChecker, oneAdopterChecker } from './guarantee/once.ts';
+import { orphanKeyChecker } from './guarantee/orphan.ts';
+import { permitsChecker } from './guarantee/permit.ts';
+import { progressChecker } from './guarantee/progress.ts';
+import { readersWritersChecker } from './guarantee/read-write.ts';
+import { settlementChecker } from './guarantee/settle.ts';
+import { fencingTokenChecker } from './guarantee/token.ts';
+import { lossNotificationChecker } from './guarantee/told.ts';
 import { type Checker, type GuaranteeName, MAX_VIOLATIONS, type Violation } from './guarantee/violation.ts';
-import { checkMutexLinearizability, LINEARIZABLE } from './linear/linearizable.ts';
+import { checkMutexLinearizability, LINEARIZABILITY_DESCRIPTION } from './linear/linearizable.ts';
 
 /** All checkers except linearizability, which is separate because its result can be undecided. */
 export const CHECKERS: readonly Checker[] = [
-  exclusion,
-  readersWriters,
-  permits,
-  deadline,
-  told,
-  tokens,
-  lostUpdate,
-  settles,
-  progress,
-  orphans,
-  bypass,
-  failover,
-  clean,
-  oncePerPeriod,
-  oneAdopter,
+  exclusionChecker,
+  readersWritersChecker,
+  permitsChecker,
+  deadlineChecker,
+  lossNotificationChecker,
+  fencingTokenChecker,
+  lostUpdateChecker,
+  settlementChecker,
+  progressChecker,
+  orphanKeyChecker,
+  bypassChecker,
+  failoverChecker,
+  cleanChecker,
+  oncePerPeriodChecker,
+  oneAdopterChecker,
 ];
 
 /** A violation of a guarantee, classified as a bug or as the result of a broken assumption. */
@@ -97,7 +97,7 @@ export function checkHistory(history: History): Verdict {
   const facts = readFacts(history);
   const budget = new AssumptionChecker(facts);
   const promises = [
-    ...CHECKERS.map((checker) => check(checker, facts, budget)),
+    ...CHECKERS.map((checker) => runChecker(checker, facts, budget)),
     checkLinearizability(facts, budget),
   ];
   const violations = promises.flatMap((result) => result.violations).sort((a, b) => a.atUs - b.atUs);
@@ -125,10 +125,10 @@ export type JudgedViolation = CheckedViolation;
  */
 export type PromiseResult = GuaranteeResult;
 
-function check(checker: Checker, facts: RunFacts, budget: AssumptionChecker): GuaranteeResult {
-  const { promise, about } = checker;
-  if (!checker.isMade(facts)) return { promise, about, outcome: 'unpromised', violations: [] };
-  const violations = classifyViolations(takeFirstViolations(checker.find(facts)), budget);
+function runChecker(checker: Checker, facts: RunFacts, budget: AssumptionChecker): GuaranteeResult {
+  const { guarantee: promise, description: about } = checker;
+  if (!checker.appliesTo(facts)) return { promise, about, outcome: 'unpromised', violations: [] };
+  const violations = classifyViolations(takeFirstViolations(checker.findViolations(facts)), budget);
   return { promise, about, outcome: worstVerdict(violations), violations };
 }
 
@@ -137,7 +137,7 @@ function checkLinearizability(facts: RunFacts, budget: AssumptionChecker): Guara
   const violations = classifyViolations(found.violations.slice(0, MAX_VIOLATIONS), budget);
   const isUndecided = violations.length === 0 && found.undecided.length > 0;
   const outcome = isUndecided ? 'undecided' : worstVerdict(violations);
-  return { promise: 'linearizable', about: LINEARIZABLE, outcome, violations };
+  return { promise: 'linearizable', about: LINEARIZABILITY_DESCRIPTION, outcome, violations };
 }
 
 function takeFirstViolations(violations: Iterable<Violation>): readonly Violation[] {

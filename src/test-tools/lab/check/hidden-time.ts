@@ -9,9 +9,9 @@ import type { RunFacts } from './facts/run-facts.ts';
 import type { Span } from './facts/span.ts';
 import type { AssumptionName } from './guarantee/violation.ts';
 
-interface HiddenTime extends Span {
+interface UnmeasuredSpan extends Span {
   readonly assumption: AssumptionName;
-  readonly sentence: string;
+  readonly description: string;
 }
 
 /**
@@ -19,7 +19,7 @@ interface HiddenTime extends Span {
  * excused if its period overlaps both faults. To express that, the span starts at the later of their start times, and
  * ends at the earlier of their end times.
  */
-export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] {
+export function findUnmeasuredSpans({ events, endAtUs }: RunFacts): readonly UnmeasuredSpan[] {
   const steps: EventOf<'clock-step'>[] = [];
   const spans: (Span & { readonly client: string })[] = [];
   const asleep = new Map<string, number>();
@@ -34,7 +34,7 @@ export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] 
     else if (event.kind === 'suspend') asleep.set(event.client, event.at);
     else if (event.kind === 'resume' || event.kind === 'kill') wake(event.client, event.at);
   }
-  for (const client of [...asleep.keys()]) wake(client, endAt);
+  for (const client of [...asleep.keys()]) wake(client, endAtUs);
   return steps.flatMap(({ at, node }) =>
     spans
       .filter(({ client }) => client === node)
@@ -42,7 +42,7 @@ export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] 
         assumption: 'clockStepUs' as const,
         fromUs: Math.max(at, fromUs),
         untilUs: Math.min(at, untilUs),
-        sentence: `At ${formatInstant(at)}, ${node}'s wall clock jumps back, and its machine is suspended from ${formatInstant(fromUs)} to ${formatInstant(untilUs)}, so neither of its clocks shows how much time has passed.`,
+        description: `At ${formatInstant(at)}, ${node}'s wall clock jumps back, and its machine is suspended from ${formatInstant(fromUs)} to ${formatInstant(untilUs)}, so neither of its clocks shows how much time has passed.`,
       })),
   );
 }

@@ -1,91 +1,97 @@
 /**
  * The schema of a history: a validator for each field of each event kind. The types ensure that no field is forgotten.
  */
-import type { Assumptions, EventKind, LabEvent, Promises, RunHeader } from './event.ts';
+import type { Assumptions, EventKind, GuaranteeLimits, LabEvent, RunHeader } from './event.ts';
 import {
-  amount,
+  booleanField,
   checkFields,
-  count,
-  flag,
-  instant,
-  integer,
+  countField,
+  integerField,
   isJsonObject,
   type JsonObject,
-  list,
+  nonNegativeField,
   oneOf,
   optional,
   quote,
-  text,
+  stringArrayField,
+  stringField,
+  timestampField,
   type Validator,
 } from './field-validator.ts';
 
-type Fields<JsonObject> = { readonly [Field in Exclude<keyof JsonObject, 'kind' | 'at'>]-?: Validator };
-type EventSchemas = { readonly [Kind in EventKind]: Fields<Extract<LabEvent, { kind: Kind }>> };
+type FieldValidators<JsonObject> = {
+  readonly [Field in Exclude<keyof JsonObject, 'kind' | 'at'>]-?: Validator;
+};
+type EventSchemas = { readonly [Kind in EventKind]: FieldValidators<Extract<LabEvent, { kind: Kind }>> };
 
-const CLIENT_FIELDS = { client: text };
-const CALL_FIELDS = { client: text, op: count };
-const LOCK_FIELDS = { client: text, lock: count };
-const KEY_FIELDS = { instance: text, key: text, owner: text };
-const LINK_FIELDS = { instance: text, client: text };
-const MESSAGE_FIELDS = { ...LINK_FIELDS, message: count, way: oneOf('to', 'from'), text };
-const MISBEHAVIOUR_FIELDS = { client: text, text };
-const DATA_LOSS_FIELDS = { instance: text, memory: oneOf('kept', 'stale', 'empty'), lost: list };
+const CLIENT_FIELDS = { client: stringField };
+const CALL_FIELDS = { client: stringField, op: countField };
+const LOCK_FIELDS = { client: stringField, lock: countField };
+const KEY_FIELDS = { instance: stringField, key: stringField, owner: stringField };
+const LINK_FIELDS = { instance: stringField, client: stringField };
+const MESSAGE_FIELDS = { ...LINK_FIELDS, message: countField, way: oneOf('to', 'from'), text: stringField };
+const MISBEHAVIOUR_FIELDS = { client: stringField, text: stringField };
+const DATA_LOSS_FIELDS = {
+  instance: stringField,
+  memory: oneOf('kept', 'stale', 'empty'),
+  lost: stringArrayField,
+};
 
 const EVENT_SCHEMAS: EventSchemas = {
   acquire: {
     ...CALL_FIELDS,
-    resource: text,
-    resources: optional(list),
-    ttlUs: count,
+    resource: stringField,
+    resources: optional(stringArrayField),
+    ttlUs: countField,
     mode: oneOf('exclusive', 'shared'),
-    limit: count,
+    limit: countField,
   },
-  extend: { ...CALL_FIELDS, lock: count, ttlUs: count },
-  release: { ...CALL_FIELDS, lock: count },
+  extend: { ...CALL_FIELDS, lock: countField, ttlUs: countField },
+  release: { ...CALL_FIELDS, lock: countField },
   abort: CALL_FIELDS,
-  granted: { ...CALL_FIELDS, untilUs: optional(instant), token: optional(count) },
-  refused: { ...CALL_FIELDS, error: text },
-  failed: { ...CALL_FIELDS, error: text },
+  granted: { ...CALL_FIELDS, untilUs: optional(timestampField), token: optional(countField) },
+  refused: { ...CALL_FIELDS, error: stringField },
+  failed: { ...CALL_FIELDS, error: stringField },
   settled: CALL_FIELDS,
   told: { ...LOCK_FIELDS, cause: oneOf('deadline', 'lost', 'failed') },
-  asked: { ...LOCK_FIELDS, held: flag, untilUs: optional(instant) },
-  ran: { ...LOCK_FIELDS, periodUs: count },
-  adopted: { ...LOCK_FIELDS, ticket: text },
+  asked: { ...LOCK_FIELDS, held: booleanField, untilUs: optional(timestampField) },
+  ran: { ...LOCK_FIELDS, periodUs: countField },
+  adopted: { ...LOCK_FIELDS, ticket: stringField },
   enter: LOCK_FIELDS,
   leave: LOCK_FIELDS,
   write: {
     ...LOCK_FIELDS,
-    resource: text,
-    read: count,
-    value: count,
-    accepted: flag,
-    token: optional(count),
+    resource: stringField,
+    read: countField,
+    value: countField,
+    accepted: booleanField,
+    token: optional(countField),
   },
   pause: CLIENT_FIELDS,
   suspend: CLIENT_FIELDS,
   resume: CLIENT_FIELDS,
   kill: CLIENT_FIELDS,
   restart: CLIENT_FIELDS,
-  'clock-step': { node: text, byUs: integer },
-  'clock-rate': { node: text, rate: amount },
-  'key-granted': { ...KEY_FIELDS, untilUs: optional(instant) },
-  'key-extended': { ...KEY_FIELDS, untilUs: optional(instant) },
+  'clock-step': { node: stringField, byUs: integerField },
+  'clock-rate': { node: stringField, rate: nonNegativeField },
+  'key-granted': { ...KEY_FIELDS, untilUs: optional(timestampField) },
+  'key-extended': { ...KEY_FIELDS, untilUs: optional(timestampField) },
   'key-released': KEY_FIELDS,
   'key-expired': KEY_FIELDS,
   'key-evicted': KEY_FIELDS,
-  crash: { instance: text },
-  slow: { instance: text, forUs: count },
-  lag: { instance: text, byUs: count },
-  isolated: { instance: text },
-  rejoined: { instance: text },
+  crash: { instance: stringField },
+  slow: { instance: stringField, forUs: countField },
+  lag: { instance: stringField, byUs: countField },
+  isolated: { instance: stringField },
+  rejoined: { instance: stringField },
   back: DATA_LOSS_FIELDS,
   flush: DATA_LOSS_FIELDS,
   failover: DATA_LOSS_FIELDS,
   partition: { ...LINK_FIELDS, way: oneOf('to', 'from', 'both') },
   heal: LINK_FIELDS,
   reset: LINK_FIELDS,
-  delay: { ...LINK_FIELDS, byUs: count },
-  unsubscribe: { ...LINK_FIELDS, forUs: count },
+  delay: { ...LINK_FIELDS, byUs: countField },
+  unsubscribe: { ...LINK_FIELDS, forUs: countField },
   sent: MESSAGE_FIELDS,
   delivered: MESSAGE_FIELDS,
   lost: MESSAGE_FIELDS,
@@ -102,31 +108,31 @@ const EVENT_SCHEMAS: EventSchemas = {
 const HEADER_SCHEMA: {
   readonly [Field in Exclude<keyof RunHeader, 'kind' | 'version'>]-?: Validator | undefined;
 } = {
-  seed: integer,
-  replay: text,
-  library: text,
-  instances: list,
-  clients: list,
+  seed: integerField,
+  replay: stringField,
+  library: stringField,
+  instances: stringArrayField,
+  clients: stringArrayField,
   assumptions: undefined,
   promises: undefined,
 };
 /** A validator for each of the assumptions that the header of a run can declare. */
-export const ASSUMPTIONS: { readonly [Field in keyof Assumptions]-?: Validator } = {
-  clockRateBound: amount,
-  clockStepUs: count,
-  amnesia: count,
-  evictions: count,
-  pauseUs: count,
-  delayUs: count,
+export const ASSUMPTION_SCHEMA: { readonly [Field in keyof Assumptions]-?: Validator } = {
+  clockRateBound: nonNegativeField,
+  clockStepUs: countField,
+  amnesia: countField,
+  evictions: countField,
+  pauseUs: countField,
+  delayUs: countField,
 };
-const GUARANTEE_SCHEMA: { readonly [Field in keyof Promises]-?: Validator } = {
-  settleUs: count,
-  progressUs: count,
-  orphanUs: count,
-  tellUs: optional(count),
-  bypass: optional(count),
-  failovers: optional(count),
-  fenced: flag,
+const GUARANTEE_SCHEMA: { readonly [Field in keyof GuaranteeLimits]-?: Validator } = {
+  settleUs: countField,
+  progressUs: countField,
+  orphanUs: countField,
+  tellUs: optional(countField),
+  bypass: optional(countField),
+  failovers: optional(countField),
+  fenced: booleanField,
 };
 
 /** Validates a parsed event. Returns an error message, or undefined if it is valid. */
@@ -134,7 +140,7 @@ export function checkEvent(row: JsonObject): string | undefined {
   const { kind, at, ...rest } = row;
   if (typeof kind !== 'string' || !Object.hasOwn(EVENT_SCHEMAS, kind))
     return `unknown event kind ${quote(kind)}`;
-  if (!instant.accepts(at)) return `at must be ${instant.is}`;
+  if (!timestampField.accepts(at)) return `at must be ${timestampField.expectation}`;
   return checkFields(rest, EVENT_SCHEMAS[kind as EventKind]);
 }
 
@@ -145,12 +151,12 @@ export function checkHeader(row: JsonObject): string | undefined {
     return 'a history must start with a header of kind "run" and version 1';
   return (
     checkFields(rest, HEADER_SCHEMA) ??
-    checkPart('assumptions', assumptions, ASSUMPTIONS) ??
-    checkPart('promises', promises, GUARANTEE_SCHEMA)
+    checkHeaderSection('assumptions', assumptions, ASSUMPTION_SCHEMA) ??
+    checkHeaderSection('promises', promises, GUARANTEE_SCHEMA)
   );
 }
 
-function checkPart(
+function checkHeaderSection(
   name: string,
   part: unknown,
   fields: Readonly<Record<string, Validator>>,

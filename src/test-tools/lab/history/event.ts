@@ -25,7 +25,7 @@ export interface RunHeader {
   /** The limits on faults that the library was allowed to rely on in this run. */
   readonly assumptions: Assumptions;
   /** The limits that the library's guarantees are checked against, such as how long a call may take. */
-  readonly promises: Promises;
+  readonly promises: GuaranteeLimits;
 }
 
 /**
@@ -60,7 +60,7 @@ export interface AssumptionChanges extends Partial<Assumptions> {
 }
 
 /** The limits for the library's guarantees. A guarantee whose limit is undefined is not checked. */
-export interface Promises {
+export interface GuaranteeLimits {
   /** Every call must resolve or reject within this many microseconds, not counting pauses of the client. */
   readonly settleUs: number;
   /** After all faults have ended, a free lock must go to a waiting caller within this many microseconds. */

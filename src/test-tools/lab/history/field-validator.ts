@@ -1,53 +1,59 @@
 /** Field validators for untrusted data, used to read histories and plans. */
 
 /** The maximum length of a string field. */
-const MAX_TEXT = 4096;
+const MAX_STRING_LENGTH = 4096;
 /** The maximum length of an array field. */
-const MAX_LIST = 10_000;
+const MAX_ARRAY_LENGTH = 10_000;
 
 /** A validator for one field. */
 export interface Validator {
   /** Describes a valid value, to complete the error message "FIELD must be …". */
-  readonly is: string;
+  readonly expectation: string;
   readonly optional: boolean;
   accepts(value: unknown): boolean;
 }
 
-export const text: Validator = validator(`a string of at most ${MAX_TEXT} characters`, isText);
-export const instant: Validator = validator('a non-negative integer (microseconds)', isCount);
-export const count: Validator = validator('a non-negative integer', isCount);
-export const integer: Validator = validator('an integer', (value) => Number.isSafeInteger(value));
-export const amount: Validator = validator(
+export const stringField: Validator = createValidator(
+  `a string of at most ${MAX_STRING_LENGTH} characters`,
+  isBoundedString,
+);
+export const timestampField: Validator = createValidator('a non-negative integer (microseconds)', isCount);
+export const countField: Validator = createValidator('a non-negative integer', isCount);
+export const integerField: Validator = createValidator('an integer', (value) => Number.isSafeInteger(value));
+export const nonNegativeField: Validator = createValidator(
   'a non-negative number',
   (value) => Number.isFinite(value) && (value as number) >= 0,
 );
-export const flag: Validator = validator('true or false', (value) => typeof value === 'boolean');
-export const list: Validator = validator('an array of strings', isList);
+export const booleanField: Validator = createValidator(
+  'true or false',
+  (value) => typeof value === 'boolean',
+);
+export const stringArrayField: Validator = createValidator('an array of strings', isStringArray);
 
-/** @param is describes a valid value, to complete the error message "FIELD must be …" */
-export function validator(is: string, accepts: (value: unknown) => boolean): Validator {
-  return { is, optional: false, accepts };
+/** @param expectation describes a valid value, to complete the error message "FIELD must be …" */
+export function createValidator(expectation: string, accepts: (value: unknown) => boolean): Validator {
+  return { expectation, optional: false, accepts };
 }
 
 /** Returns a copy of a validator that also accepts a missing field. */
-export function optional({ is, accepts }: Validator): Validator {
-  return { is, optional: true, accepts };
+export function optional({ expectation, accepts }: Validator): Validator {
+  return { expectation, optional: true, accepts };
 }
 
 export function oneOf(...allowed: readonly string[]): Validator {
-  return validator(`one of ${allowed.join(', ')}`, (value) => allowed.includes(value as string));
+  return createValidator(`one of ${allowed.join(', ')}`, (value) => allowed.includes(value as string));
 }
 
-function isText(value: unknown): boolean {
-  return typeof value === 'string' && value.length <= MAX_TEXT;
+function isBoundedString(value: unknown): boolean {
+  return typeof value === 'string' && value.length <= MAX_STRING_LENGTH;
 }
 
 function isCount(value: unknown): boolean {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-function isList(value: unknown): boolean {
-  return Array.isArray(value) && value.length <= MAX_LIST && value.every(isText);
+function isStringArray(value: unknown): boolean {
+  return Array.isArray(value) && value.length <= MAX_ARRAY_LENGTH && value.every(isBoundedString);
 }
 
 /** A parsed JSON object. */
@@ -69,7 +75,7 @@ export function checkFields(
   for (const field in fields) {
     const validator = fields[field];
     if (validator === undefined || (validator.optional && row[field] === undefined)) continue;
-    if (!validator.accepts(row[field])) return `${field} must be ${validator.is}`;
+    if (!validator.accepts(row[field])) return `${field} must be ${validator.expectation}`;
   }
   for (const field in row) if (!Object.hasOwn(fields, field)) return `unknown field ${quote(field)}`;
   return undefined;

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { recogniseCopies } from '../../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import type { LabEvent, RunHeader } from './event.ts';
 import { checkEvent, checkHeader } from './event-schema.ts';
 import { isJsonObject, type JsonObject } from './field-validator.ts';
@@ -23,7 +23,7 @@ export interface History {
 /** Thrown by {@link readHistory} for an invalid line. */
 export class HistoryError extends Error {
   static {
-    recogniseCopies(HistoryError, 'HistoryError');
+    enableCrossCopyInstanceof(HistoryError, 'HistoryError');
   }
   override readonly name = 'HistoryError';
   /** The number of the invalid line, starting at 1. */
@@ -38,7 +38,7 @@ export class HistoryError extends Error {
 export class Recorder {
   readonly #header: RunHeader;
   readonly #events: LabEvent[] = [];
-  #last = 0;
+  #lastEventAtUs = 0;
 
   constructor(header: RunHeader) {
     this.#header = header;
@@ -51,9 +51,9 @@ export class Recorder {
 
   record(event: LabEvent): void {
     if (this.isFull) throw new Error(`a history holds at most ${MAX_EVENTS} events`);
-    if (!Number.isSafeInteger(event.at) || event.at < this.#last)
-      throw new Error(`${event.kind} at ${event.at} comes after an event at ${this.#last}`);
-    this.#last = event.at;
+    if (!Number.isSafeInteger(event.at) || event.at < this.#lastEventAtUs)
+      throw new Error(`${event.kind} at ${event.at} comes after an event at ${this.#lastEventAtUs}`);
+    this.#lastEventAtUs = event.at;
     this.#events.push(event);
   }
 
@@ -72,13 +72,13 @@ export class Recorder {
  * ```
  */
 export function writeHistory({ header, events }: History): string {
-  return [header, ...events].map((row) => `${canonical(row)}\n`).join('');
+  return [header, ...events].map((row) => `${toCanonicalJson(row)}\n`).join('');
 }
 
 /** Returns the SHA-256 hash of the serialised history, in hex. Use it to check that two runs were identical. */
 export function hashHistory({ header, events }: History): string {
-  const hash = createHash('sha256').update(`${canonical(header)}\n`);
-  for (const event of events) hash.update(`${canonical(event)}\n`);
+  const hash = createHash('sha256').update(`${toCanonicalJson(header)}\n`);
+  for (const event of events) hash.update(`${toCanonicalJson(event)}\n`);
   return hash.digest('hex');
 }
 
@@ -96,10 +96,10 @@ export function readHistory(text: string): History {
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();
   if (lines.length > MAX_EVENTS + 1) throw new HistoryError(MAX_EVENTS + 2, 'too many events');
-  const header = readRow(lines[0] ?? '{}', 1, checkHeader);
+  const header = parseJsonLine(lines[0] ?? '{}', 1, checkHeader);
   let last = 0;
   const events = lines.slice(1).map((line, index) => {
-    const event = readRow(line, index + 2, checkEvent);
+    const event = parseJsonLine(line, index + 2, checkEvent);
     if ((event.at as number) < last)
       throw new HistoryError(index + 2, 'at must not be earlier than in the previous event');
     last = event.at as number;
@@ -108,7 +108,7 @@ export function readHistory(text: string): History {
   return { header: header as unknown as RunHeader, events: events as unknown as readonly LabEvent[] };
 }
 
-function readRow(
+function parseJsonLine(
   line: string,
   number: number,
   validate: (row: JsonObject) => string | undefined,
@@ -125,7 +125,7 @@ function readRow(
   return row;
 }
 
-function canonical(value: unknown): string {
+function toCanonicalJson(value: unknown): string {
   return JSON.stringify(sortFields(value));
 }
 

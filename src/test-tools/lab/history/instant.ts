@@ -13,11 +13,11 @@ export function formatInstant(us: number): string {
 export function formatDuration(us: number): string {
   if (!Number.isFinite(us)) return 'forever';
   const size = Math.abs(us);
-  if (size >= US_PER_S) return `${digits(us / US_PER_S)} s`;
-  if (size >= US_PER_MS) return `${digits(us / US_PER_MS)} ms`;
+  if (size >= US_PER_S) return `${formatSignificantDigits(us / US_PER_S)} s`;
+  if (size >= US_PER_MS) return `${formatSignificantDigits(us / US_PER_MS)} ms`;
   return `${us} µs`;
 }
 
-function digits(value: number): string {
+function formatSignificantDigits(value: number): string {
   return Math.abs(value) >= 1000 ? String(Math.round(value)) : String(Number(value.toPrecision(3)));
 }

@@ -6,18 +6,18 @@
  */
 import type { Recorder, Sender } from './recorder.ts';
 
-const LOCK_VALUE = /[0-9a-f]{24}-\d+(@[^\s|"\\]*)?/g;
-const SHORTEST_VALUE = 26;
+const LOCK_VALUE_PATTERN = /[0-9a-f]{24}-\d+(@[^\s|"\\]*)?/g;
+const MIN_LOCK_VALUE_LENGTH = 26;
 
 /** Records `sender` as the owner of each lock value in `args` that has no owner yet. */
 export function recordOwners(recorder: Recorder, args: readonly string[], sender: Sender): void {
   for (const arg of args) {
-    if (arg.length < SHORTEST_VALUE) continue;
-    for (const [value] of arg.matchAll(LOCK_VALUE)) recorder.ownerOf(value, sender);
+    if (arg.length < MIN_LOCK_VALUE_LENGTH) continue;
+    for (const [value] of arg.matchAll(LOCK_VALUE_PATTERN)) recorder.ownerOf(value, sender);
   }
 }
 
 /** Replaces the lock values in a string with the names of their owners. */
-export function nameOwners(recorder: Recorder, text: string, sender: Sender): string {
-  return text.replace(LOCK_VALUE, (value) => recorder.ownerOf(value, sender));
+export function replaceValuesWithOwners(recorder: Recorder, text: string, sender: Sender): string {
+  return text.replace(LOCK_VALUE_PATTERN, (value) => recorder.ownerOf(value, sender));
 }

@@ -24,7 +24,7 @@ export interface Sender {
   readonly op: number | undefined;
 }
 
-/** The fields of an event that may contain a provisional owner name, which `historyOf` replaces. */
+/** The fields of an event that may contain a provisional owner name, which `buildHistory` replaces. */
 interface OwnerFields {
   owner?: string;
   text?: string;
@@ -36,17 +36,17 @@ const MAX_EVENTS = 1_000_000;
 export class Recorder {
   readonly #timeline: Timeline;
   readonly #events: LabEvent[] = [];
-  readonly #owners = new Map<string, string>();
+  readonly #ownerByValue = new Map<string, string>();
   /** Lock values that weren't randomly generated, such as `1`. Several clients may use the same one. */
-  readonly #plainValues = new Set<string>();
+  readonly #nonRandomValues = new Set<string>();
   /**
    * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
    * ones such as `c1/3`.
    */
-  readonly #realNames = new Map<string, string>();
+  readonly #ownerByProvisionalName = new Map<string, string>();
   /** Whether to record network messages. They make up most of a history, and no checker needs them. */
   readonly recordsMessages: boolean;
-  #messages = 0;
+  #messageCount = 0;
 
   constructor(timeline: Timeline, options: { readonly recordsMessages: boolean }) {
     this.#timeline = timeline;
@@ -74,22 +74,22 @@ export class Recorder {
     this.#events.push(event as LabEvent);
   }
 
-  writeOf(client: string, newEvent: NewClientEvent): void {
+  writeForClient(client: string, newEvent: NewClientEvent): void {
     const event = newEvent as { client?: string };
     event.client = client;
     this.write(event as NewEvent);
   }
 
-  nextMessage(): number {
-    return ++this.#messages;
+  nextMessageNumber(): number {
+    return ++this.#messageCount;
   }
 
   /** Returns the owner of a lock value: the call that first used it. */
   ownerOf(value: string, sender: Sender): string {
-    let owner = this.#owners.get(value);
+    let owner = this.#ownerByValue.get(value);
     if (owner === undefined) {
-      owner = `${sender.client}/${sender.op ?? `~${this.#owners.size}`}`;
-      this.#owners.set(value, owner);
+      owner = `${sender.client}/${sender.op ?? `~${this.#ownerByValue.size}`}`;
+      this.#ownerByValue.set(value, owner);
     }
     return owner;
   }
@@ -98,36 +98,37 @@ export class Recorder {
    * Returns the owner of a value that is being written to a lock key. `before` is the key's previous owner. If all
    * clients write the same value, such as `1`, the latest writer owns that value.
    */
-  setterOf(value: string, sender: Sender, before: string | undefined): string {
-    const isPlain = !this.#owners.has(value) || this.#plainValues.has(value);
+  ownerOfWrite(value: string, sender: Sender, before: string | undefined): string {
+    const isPlain = !this.#ownerByValue.has(value) || this.#nonRandomValues.has(value);
     // `op` is 0 or undefined in two cases: when no client made the write (after a restart, for example), and when the
     // process has several concurrent callers.
     if (!isPlain || !sender.op) return this.ownerOf(value, sender);
     if (before?.startsWith(`${sender.client}/`)) return before;
     const owner = `${sender.client}/${sender.op}`;
-    this.#plainValues.add(value);
-    this.#owners.set(value, owner);
+    this.#nonRandomValues.add(value);
+    this.#ownerByValue.set(value, owner);
     return owner;
   }
 
   /**
-   * Sets the owner of a lock value, once it is known which call generated it. `historyOf` updates the events that were
+   * Sets the owner of a lock value, once it is known which call generated it. `buildHistory` updates the events that were
    * recorded earlier.
    */
-  nameOwner(value: string, owner: string): void {
-    const before = this.#owners.get(value);
+  setOwner(value: string, owner: string): void {
+    const before = this.#ownerByValue.get(value);
     if (before === owner) return;
-    if (before !== undefined) this.#realNames.set(before, owner);
-    this.#owners.set(value, owner);
+    if (before !== undefined) this.#ownerByProvisionalName.set(before, owner);
+    this.#ownerByValue.set(value, owner);
   }
 
-  historyOf(header: RunHeader): History {
-    if (this.#realNames.size > 0) for (const event of this.#events) this.#rename(event as OwnerFields);
+  buildHistory(header: RunHeader): History {
+    if (this.#ownerByProvisionalName.size > 0)
+      for (const event of this.#events) this.#replaceProvisionalNames(event as OwnerFields);
     return { header, events: this.#events };
   }
 
-  #rename(event: OwnerFields): void {
-    const realName = (name: string) => this.#realNames.get(name) ?? name;
+  #replaceProvisionalNames(event: OwnerFields): void {
+    const realName = (name: string) => this.#ownerByProvisionalName.get(name) ?? name;
     if (event.owner !== undefined) event.owner = realName(event.owner);
     if (event.text !== undefined) event.text = event.text.replace(/c\d+\/~\d+/g, realName);
   }

@@ -18,7 +18,7 @@ export interface Snapshot {
   /** When the snapshot was taken, in simulated time. */
   readonly takenUs: number;
   /** The fraction of keys that are missing from the snapshot. */
-  readonly losesShare: number;
+  readonly missingKeyFraction: number;
   /** When the new process started, if it has been loading the snapshot since then. */
   readonly loadingSinceUs?: number;
 }

@@ -13,7 +13,7 @@ const NO_TIMER: Timer = { cancel: () => {} };
  */
 class DelegatingWorld implements World {
   readonly #timers = new Set<Timer>();
-  readonly #nextName: () => string;
+  readonly #nextRandomName: () => string;
   #world: World;
   /**
    * Whether the engine's simulated process is stopped. A stopped engine can still read the clocks, but it sets no
@@ -24,10 +24,10 @@ class DelegatingWorld implements World {
   /** @param nextName returns the names that a stopped engine uses instead of random ones */
   constructor(world: World, nextName: () => string) {
     this.#world = world;
-    this.#nextName = nextName;
+    this.#nextRandomName = nextName;
   }
 
-  lend(world: World): void {
+  delegateTo(world: World): void {
     this.stop();
     this.isStopped = false;
     this.#world = world;
@@ -56,7 +56,7 @@ class DelegatingWorld implements World {
   }
 
   randomName(bytes: number): string {
-    return this.isStopped ? this.#nextName() : this.#world.randomName(bytes);
+    return this.isStopped ? this.#nextRandomName() : this.#world.randomName(bytes);
   }
 
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
@@ -106,7 +106,7 @@ export class EnginePool {
    * Counts the replicas and promotions of a run, which get their replication IDs from it. Those appear in histories, so
    * they must not depend on earlier runs.
    */
-  #changes = 0;
+  #replicationChangeCount = 0;
 
   /**
    * Returns an empty engine that uses `world`.
@@ -122,7 +122,7 @@ export class EnginePool {
 
   /** Switches an engine to another world. */
   move(engine: Engine, world: World): void {
-    this.#findInUse(engine).world.lend(world);
+    this.#findInUse(engine).world.delegateTo(world);
     engine.core.cron.isAsleep = true;
   }
 
@@ -132,7 +132,7 @@ export class EnginePool {
    */
   follow(master: Engine, world: World): Engine {
     const copy = this.#checkOut(world, master);
-    this.#changes++;
+    this.#replicationChangeCount++;
     copy.world.stop();
     // Mark the master's World as stopped for a moment, so that generating a replication ID doesn't consume the run's
     // random numbers.
@@ -156,7 +156,7 @@ export class EnginePool {
       throw new RangeError(
         'The run wrote more data than a simulated replica can buffer. Use fewer clients or rounds.',
       );
-    this.#changes++;
+    this.#replicationChangeCount++;
     replication.link.lag(0);
     replication.promote({ loseLastMs });
     this.#findInUse(engine).world.isStopped = false;
@@ -191,16 +191,16 @@ export class EnginePool {
     engine.call('FLUSHALL');
     core.scripts.used?.functions.flush();
     core.scripts.used?.rest();
-    lent.world.lend(IDLE_WORLD);
+    lent.world.delegateTo(IDLE_WORLD);
     core.cron.isAsleep = true;
     this.#free.push(lent);
-    if (this.#inUse.size === 0) this.#changes = 0;
+    if (this.#inUse.size === 0) this.#replicationChangeCount = 0;
   }
 
   #checkOut(world: World, before: Engine | undefined): PooledEngine {
     const place = this.#free.findIndex(({ engine }) => engine !== before);
     const [lent = this.#create()] = place < 0 ? [] : this.#free.splice(place, 1);
-    lent.world.lend(world);
+    lent.world.delegateTo(world);
     this.#inUse.set(lent.engine, lent);
     return lent;
   }
@@ -216,7 +216,7 @@ export class EnginePool {
    * run's random numbers, and the run would differ from one that reuses an engine.
    */
   #create(): PooledEngine {
-    const world = new DelegatingWorld(IDLE_WORLD, () => `history-${this.#changes}`);
+    const world = new DelegatingWorld(IDLE_WORLD, () => `history-${this.#replicationChangeCount}`);
     return { world, engine: new Engine({ world, databases: 1 }) };
   }
 }

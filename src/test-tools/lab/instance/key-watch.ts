@@ -7,9 +7,9 @@
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import type { LockKeyReader } from '../adapter/adapter.ts';
 import type { Recorder, Sender } from '../history/recorder.ts';
-import type { PlannedEvent } from '../world/event-queue.ts';
+import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { Machine } from '../world/machine.ts';
-import type { Owner, Timeline } from '../world/timeline.ts';
+import type { EventOwner, Timeline } from '../world/timeline.ts';
 
 interface TrackedKey {
   /** The Redis key. For a reader, this is the key of the sorted set. */
@@ -18,13 +18,13 @@ interface TrackedKey {
   readonly resource: string;
   readonly owner: string;
   untilMs: number;
-  ending: PlannedEvent<Owner> | undefined;
+  expiryEvent: ScheduledEvent<EventOwner> | undefined;
 }
 
-export interface KeyWatchTools {
+export interface KeyWatchContext {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
-  readonly readLock: LockKeyReader;
+  readonly parseLockKey: LockKeyReader;
   readonly readReader?: LockKeyReader | undefined;
 }
 
@@ -51,20 +51,20 @@ const UPPER_CASE_NAMES = new Map(
   ]),
 );
 /** The index of the first option in a replicated SET: SET key value [PXAT ms | KEEPTTL]. */
-const SET_OPTION = 3;
+const SET_FIRST_OPTION_INDEX = 3;
 /** The argument indexes in the ZADD that takes a read lock: ZADD key score member. */
-const ZADD_SCORE = 2;
-const ZADD_MEMBER = 3;
+const ZADD_SCORE_INDEX = 2;
+const ZADD_MEMBER_INDEX = 3;
 
 export class KeyWatch {
   readonly #machine: Machine;
-  readonly #tools: KeyWatchTools;
+  readonly #context: KeyWatchContext;
   /** The tracked lock keys, indexed by Redis key, or by key and reader for read locks. */
   readonly #keys = new Map<string, TrackedKey>();
 
-  constructor(machine: Machine, tools: KeyWatchTools) {
+  constructor(machine: Machine, tools: KeyWatchContext) {
     this.#machine = machine;
-    this.#tools = tools;
+    this.#context = tools;
     machine.onClockChange = () => this.#rescheduleExpiries();
   }
 
@@ -84,8 +84,9 @@ export class KeyWatch {
   /** Returns the resource and holder that a SET or ZADD would create, or undefined if it doesn't write a lock. */
   heldKeyOf(argv: readonly string[]): HeldKey | undefined {
     const [name, key = ''] = argv;
-    const { readLock, readReader, recorder } = this.#tools;
-    const lock = name === 'ZADD' ? readReader?.(key, argv[ZADD_MEMBER] ?? '') : readLock(key, argv[2] ?? '');
+    const { parseLockKey, readReader, recorder } = this.#context;
+    const lock =
+      name === 'ZADD' ? readReader?.(key, argv[ZADD_MEMBER_INDEX] ?? '') : parseLockKey(key, argv[2] ?? '');
     if (lock === undefined) return undefined;
     const { resource, holder } = lock;
     return { resource, name: readerMapKey(resource, recorder.ownerOf(holder, NO_SENDER)) };
@@ -100,12 +101,12 @@ export class KeyWatch {
    * Processes the writes of one command, script or transaction. `goneKind` is the kind of event to record in the
    * history when one of the writes deletes a lock key.
    */
-  read(group: readonly Effect[], sender: Sender, goneKind: 'key-released' | 'key-evicted'): void {
+  processWrites(group: readonly Effect[], sender: Sender, goneKind: 'key-released' | 'key-evicted'): void {
     for (const { argv } of group) {
       const [name = '', key = ''] = argv as readonly string[];
       switch (UPPER_CASE_NAMES.get(name) ?? name.toUpperCase()) {
         case 'SET':
-          this.#set(key, argv, sender);
+          this.#onSet(key, argv, sender);
           break;
         case 'PEXPIREAT':
           this.#extend(key, Number(argv[2]));
@@ -122,42 +123,42 @@ export class KeyWatch {
           break;
         case 'FLUSHALL':
         case 'FLUSHDB':
-          this.forget();
+          this.untrackAll();
       }
     }
   }
 
   /** Stops tracking all keys without recording events, because the history already has the flush or data loss. */
-  forget(): void {
+  untrackAll(): void {
     for (const tracked of this.#keys.values()) this.#cancelExpiry(tracked);
     this.#keys.clear();
   }
 
-  #set(key: string, argv: readonly string[], sender: Sender): void {
-    const lock = this.#tools.readLock(key, argv[2] ?? '');
+  #onSet(key: string, argv: readonly string[], sender: Sender): void {
+    const lock = this.#context.parseLockKey(key, argv[2] ?? '');
     if (lock === undefined) return;
     const { resource } = lock;
     const before = this.#keys.get(key);
-    const owner = this.#tools.recorder.setterOf(lock.holder, sender, before?.owner);
+    const owner = this.#context.recorder.ownerOfWrite(lock.holder, sender, before?.owner);
     this.#deleteReaders(key, 'key-released');
     const untilMs = parseExpiryMs(argv, before);
-    this.#track(key, { key, isReader: false, resource, owner, untilMs, ending: undefined });
+    this.#track(key, { key, isReader: false, resource, owner, untilMs, expiryEvent: undefined });
   }
 
   #addReader(key: string, argv: readonly string[], sender: Sender): void {
-    const reader = argv[ZADD_MEMBER] ?? '';
-    const lock = this.#tools.readReader?.(key, reader);
+    const reader = argv[ZADD_MEMBER_INDEX] ?? '';
+    const lock = this.#context.readReader?.(key, reader);
     if (lock === undefined) return;
-    const owner = this.#tools.recorder.ownerOf(lock.holder, sender);
+    const owner = this.#context.recorder.ownerOf(lock.holder, sender);
     const { resource } = lock;
-    const untilMs = Number(argv[ZADD_SCORE]);
+    const untilMs = Number(argv[ZADD_SCORE_INDEX]);
     this.#track(readerMapKey(key, reader), {
       key,
       isReader: true,
       resource,
       owner,
       untilMs,
-      ending: undefined,
+      expiryEvent: undefined,
     });
   }
 
@@ -167,7 +168,7 @@ export class KeyWatch {
     if (before?.owner === tracked.owner) this.#cancelExpiry(before);
     else this.#delete(name, 'key-released');
     this.#keys.set(name, tracked);
-    this.#write(
+    this.#recordKeyEvent(
       before?.owner === tracked.owner ? 'key-extended' : 'key-granted',
       tracked,
       this.#scheduleExpiry(name, tracked),
@@ -179,7 +180,7 @@ export class KeyWatch {
     if (tracked === undefined) return;
     this.#cancelExpiry(tracked);
     tracked.untilMs = untilMs;
-    this.#write('key-extended', tracked, this.#scheduleExpiry(key, tracked));
+    this.#recordKeyEvent('key-extended', tracked, this.#scheduleExpiry(key, tracked));
   }
 
   #deleteAll(key: string, kind: 'key-released' | 'key-evicted'): void {
@@ -188,7 +189,7 @@ export class KeyWatch {
   }
 
   #deleteReaders(key: string, kind: 'key-released' | 'key-evicted'): void {
-    if (this.#tools.readReader === undefined) return;
+    if (this.#context.readReader === undefined) return;
     for (const [name, tracked] of this.#keys)
       if (tracked.isReader && tracked.key === key) this.#delete(name, kind);
   }
@@ -200,7 +201,7 @@ export class KeyWatch {
     this.#keys.delete(name);
     if (this.#ownerHasOtherKey(tracked)) return;
     const { resource, owner } = tracked;
-    this.#tools.recorder.write({ kind, instance: this.#machine.name, key: resource, owner });
+    this.#context.recorder.write({ kind, instance: this.#machine.name, key: resource, owner });
   }
 
   /**
@@ -213,8 +214,12 @@ export class KeyWatch {
     return false;
   }
 
-  #write(kind: 'key-granted' | 'key-extended', { resource, owner }: TrackedKey, untilUs: number): void {
-    this.#tools.recorder.write({ kind, instance: this.#machine.name, key: resource, owner, untilUs });
+  #recordKeyEvent(
+    kind: 'key-granted' | 'key-extended',
+    { resource, owner }: TrackedKey,
+    untilUs: number,
+  ): void {
+    this.#context.recorder.write({ kind, instance: this.#machine.name, key: resource, owner, untilUs });
   }
 
   /**
@@ -223,12 +228,12 @@ export class KeyWatch {
    */
   #scheduleExpiry(name: string, tracked: TrackedKey): number {
     if (Number.isNaN(tracked.untilMs)) return NO_EXPIRY_US;
-    const { timeline } = this.#tools;
+    const { timeline } = this.#context;
     const endMs = tracked.isReader ? tracked.untilMs : tracked.untilMs + 1;
     const atUs = this.#machine.wall.timeOfReading(endMs * US_PER_MS, timeline.nowUs);
     if (atUs === undefined) return NO_EXPIRY_US;
-    tracked.ending = timeline.planExternal(atUs, () => {
-      tracked.ending = undefined;
+    tracked.expiryEvent = timeline.scheduleExternal(atUs, () => {
+      tracked.expiryEvent = undefined;
       this.#delete(name, 'key-expired');
     });
     return atUs;
@@ -242,8 +247,8 @@ export class KeyWatch {
   }
 
   #cancelExpiry(tracked: TrackedKey): void {
-    if (tracked.ending !== undefined) this.#tools.timeline.cancel(tracked.ending);
-    tracked.ending = undefined;
+    if (tracked.expiryEvent !== undefined) this.#context.timeline.cancel(tracked.expiryEvent);
+    tracked.expiryEvent = undefined;
   }
 }
 
@@ -258,8 +263,8 @@ function readerMapKey(key: string, reader: string): string {
  */
 function parseExpiryMs(argv: readonly string[], before: TrackedKey | undefined): number {
   // Fast path for the form that the engine propagates. Commands from clients may be spelled differently.
-  if (argv[SET_OPTION] === 'PXAT') return Number(argv[SET_OPTION + 1]);
-  const words = argv.slice(SET_OPTION).map((word) => word.toUpperCase());
+  if (argv[SET_FIRST_OPTION_INDEX] === 'PXAT') return Number(argv[SET_FIRST_OPTION_INDEX + 1]);
+  const words = argv.slice(SET_FIRST_OPTION_INDEX).map((word) => word.toUpperCase());
   if (words.includes('KEEPTTL')) return before?.untilMs ?? Number.NaN;
   const place = words.indexOf('PXAT');
   return place < 0 ? Number.NaN : Number(words[place + 1]);

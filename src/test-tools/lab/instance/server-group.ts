@@ -13,16 +13,19 @@ import type { EnginePool } from './engine-pool.ts';
 import { SimulatedHost } from './simulated-host.ts';
 
 /** The size of a group. Each master has one replica. */
-const REPLICAS = 1;
-const CLUSTER_MASTERS = 3;
-const SENTINELS = 3;
+const REPLICAS_PER_MASTER = 1;
+const CLUSTER_MASTER_COUNT = 3;
+const SENTINEL_COUNT = 3;
 /** The ports of the first server and the first sentinel. The others use consecutive ports. */
 const FIRST_PORT = 6379;
 const FIRST_SENTINEL_PORT = 26_379;
 const US_PER_MS = 1000;
 
-export const SENTINEL_PORTS: readonly number[] = range(FIRST_SENTINEL_PORT, SENTINELS);
-export const CLUSTER_PORTS: readonly number[] = range(FIRST_PORT, CLUSTER_MASTERS * (1 + REPLICAS));
+export const SENTINEL_PORTS: readonly number[] = range(FIRST_SENTINEL_PORT, SENTINEL_COUNT);
+export const CLUSTER_PORTS: readonly number[] = range(
+  FIRST_PORT,
+  CLUSTER_MASTER_COUNT * (1 + REPLICAS_PER_MASTER),
+);
 /** The name by which clients ask the sentinels for the master. */
 export const MASTER_NAME = 'mymaster';
 
@@ -46,7 +49,7 @@ interface Group {
   close(): Promise<void>;
 }
 
-export interface ServerGroupTools {
+export interface ServerGroupContext {
   readonly pool: EnginePool;
   readonly topology: 'sentinel' | 'cluster';
   /** The address of all servers, which listen on different ports. */
@@ -67,18 +70,18 @@ export class ServerGroup implements Deployment {
   readonly hasOneAddress: boolean;
   readonly ports = [...CLUSTER_PORTS, ...SENTINEL_PORTS];
   readonly #machine: Machine;
-  readonly #tools: ServerGroupTools;
+  readonly #context: ServerGroupContext;
   readonly #host: SimulatedHost;
   #masters: readonly Engine[] = [];
   #group: Group | undefined;
   /** The server that has crashed or was cut off. */
   #faultedNode: GroupNode | undefined;
 
-  constructor(machine: Machine, tools: ServerGroupTools) {
+  constructor(machine: Machine, tools: ServerGroupContext) {
     this.#machine = machine;
-    this.#tools = tools;
+    this.#context = tools;
     this.hasOneAddress = !tools.hasSockets;
-    this.#host = new SimulatedHost(machine, tools.pool, (engine, before) => this.#promoted(engine, before));
+    this.#host = new SimulatedHost(machine, tools.pool, (engine, before) => this.#onPromoted(engine, before));
   }
 
   get masters(): readonly Engine[] {
@@ -86,7 +89,7 @@ export class ServerGroup implements Deployment {
   }
 
   async start(): Promise<void> {
-    const { topology, address } = this.#tools;
+    const { topology, address } = this.#context;
     const start = topology === 'sentinel' ? startReplicaSet : startCluster;
     this.#group = await start({ world: this.#machine, host: address }, this.#host);
     this.#masters = this.#group.nodes.filter(({ role }) => role === 'master').map(({ engine }) => engine);
@@ -97,7 +100,7 @@ export class ServerGroup implements Deployment {
   }
 
   crash(): void {
-    this.#faultedNode = this.#master;
+    this.#faultedNode = this.#targetMaster;
     void this.#faultedNode?.kill();
   }
 
@@ -108,13 +111,13 @@ export class ServerGroup implements Deployment {
     void node.restart({ memory: loss === 'all' ? 'lost' : 'kept' }).then(() => {
       if (!this.#masters.includes(before)) return;
       // No replica was promoted during the downtime, so the restarted server is still the master.
-      this.#replace(before, node.engine);
-      this.#tools.onChange({ kind: 'back', memory: loss === 'all' ? 'empty' : 'kept' });
+      this.#replaceMaster(before, node.engine);
+      this.#context.onChange({ kind: 'back', memory: loss === 'all' ? 'empty' : 'kept' });
     });
   }
 
   failover(lagUs: number): void {
-    const master = this.#master;
+    const master = this.#targetMaster;
     if (master !== undefined) this.#group?.failover(master, lagUs / US_PER_MS);
   }
 
@@ -123,7 +126,7 @@ export class ServerGroup implements Deployment {
   }
 
   isolate(): void {
-    const master = this.#master;
+    const master = this.#targetMaster;
     if (master !== undefined) this.#group?.isolate(master);
   }
 
@@ -133,24 +136,24 @@ export class ServerGroup implements Deployment {
 
   close(): void {
     void this.#group?.close();
-    this.#host.end();
+    this.#host.releaseEngines();
   }
 
   /** The master that faults target: the one that stores a lock key, or else the first. */
-  get #master(): GroupNode | undefined {
-    const key = this.#tools.findLockKey();
+  get #targetMaster(): GroupNode | undefined {
+    const key = this.#context.findLockKey();
     const masters = (this.#group?.nodes ?? []).filter(({ engine }) => this.masters.includes(engine));
     return masters.find(({ engine }) => key !== undefined && engine.call('EXISTS', key) === 1) ?? masters[0];
   }
 
-  #promoted(engine: Engine, before = this.#masters[0]): void {
+  #onPromoted(engine: Engine, before = this.#masters[0]): void {
     if (before === undefined || !this.#masters.includes(before)) return;
-    this.#replace(before, engine);
+    this.#replaceMaster(before, engine);
     const isComplete = before.core.replication.get()?.offset === engine.core.replication.get()?.offset;
-    this.#tools.onChange({ kind: 'failover', memory: isComplete ? 'kept' : 'stale' });
+    this.#context.onChange({ kind: 'failover', memory: isComplete ? 'kept' : 'stale' });
   }
 
-  #replace(before: Engine, next: Engine): void {
+  #replaceMaster(before: Engine, next: Engine): void {
     this.#masters = this.#masters.map((engine) => (engine === before ? next : engine));
   }
 }
@@ -165,8 +168,8 @@ async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): 
   const group = await ReplicaSet.start(
     {
       name: MASTER_NAME,
-      replicas: REPLICAS,
-      sentinels: SENTINELS,
+      replicas: REPLICAS_PER_MASTER,
+      sentinels: SENTINEL_COUNT,
       port: FIRST_PORT,
       sentinelPort: FIRST_SENTINEL_PORT,
       ...location,
@@ -195,7 +198,7 @@ async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): 
 
 async function startCluster(location: GroupLocation, runsOn: SimulatedHost): Promise<Group> {
   const cluster = await Cluster.start(
-    { masters: CLUSTER_MASTERS, replicas: REPLICAS, port: FIRST_PORT, ...location },
+    { masters: CLUSTER_MASTER_COUNT, replicas: REPLICAS_PER_MASTER, port: FIRST_PORT, ...location },
     runsOn,
   );
   const { nodes } = cluster;

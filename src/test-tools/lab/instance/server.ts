@@ -11,11 +11,11 @@ import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';
 import type { DataLoss, Deployment, MasterChange, Topology } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
-import { KeyWatch, type KeyWatchTools, NO_SENDER } from './key-watch.ts';
+import { KeyWatch, type KeyWatchContext, NO_SENDER } from './key-watch.ts';
 import { ServerGroup } from './server-group.ts';
 import { keysOf, SingleServer } from './single-server.ts';
 
-export interface ServerTools extends KeyWatchTools {
+export interface ServerContext extends KeyWatchContext {
   readonly timeline: Timeline;
   readonly pool: EnginePool;
   /** The instance's IP address. Only Sentinel groups and clusters need it. */
@@ -24,38 +24,38 @@ export interface ServerTools extends KeyWatchTools {
   readonly topology?: Topology;
   /** Whether real clients connect over sockets. Defaults to false. */
   readonly hasSockets?: boolean;
-  /** How many restarts and failovers the plan has for this instance. See `SingleServerTools.recoveries`. */
-  readonly recoveries: number;
+  /** How many restarts and failovers the plan has for this instance. See `SingleServerContext.recoveries`. */
+  readonly plannedRecoveryCount: number;
 }
 
 export class Server {
   readonly machine: Machine;
-  readonly #recorder: KeyWatchTools['recorder'];
-  readonly #watch: KeyWatch;
+  readonly #recorder: KeyWatchContext['recorder'];
+  readonly #keyWatch: KeyWatch;
   readonly #deployment: Deployment;
-  readonly #links: { drop(): void }[] = [];
+  readonly #links: { dropConnections(): void }[] = [];
   #sender: Sender = NO_SENDER;
-  #goneKind: 'key-released' | 'key-evicted' = 'key-released';
+  #removalEventKind: 'key-released' | 'key-evicted' = 'key-released';
   #unsubscribers: readonly (() => void)[] = [];
 
-  constructor(machine: Machine, tools: ServerTools) {
+  constructor(machine: Machine, tools: ServerContext) {
     this.machine = machine;
     this.#recorder = tools.recorder;
-    this.#watch = new KeyWatch(machine, tools);
+    this.#keyWatch = new KeyWatch(machine, tools);
     const { topology = 'single', hasSockets = false, address = '' } = tools;
     const onChange = (change: MasterChange): void => this.#recordMasterChange(change);
-    const findLockKey = (): string | undefined => this.#watch.keys[0];
+    const findLockKey = (): string | undefined => this.#keyWatch.keys[0];
     this.#deployment =
       topology === 'single'
         ? new SingleServer(machine, { ...tools, onChange })
         : new ServerGroup(machine, { ...tools, topology, hasSockets, address, onChange, findLockKey });
-    this.#listen();
+    this.#subscribeToWrites();
   }
 
   /** Must be called before the run starts, so that the servers of a group can discover each other. */
   async start(): Promise<void> {
     await this.#deployment.start();
-    this.#listen();
+    this.#subscribeToWrites();
   }
 
   get name(): string {
@@ -77,7 +77,7 @@ export class Server {
   }
 
   /** Registers a link to this instance, so that a crash drops the link's connections. */
-  attach(link: { drop(): void }): void {
+  attach(link: { dropConnections(): void }): void {
     this.#links.push(link);
   }
 
@@ -85,14 +85,14 @@ export class Server {
    * Runs `work` on the master's engine on behalf of a client, so that the history attributes the keys it writes to that
    * client.
    */
-  serve<Result>(sender: Sender, work: (engine: Engine) => Result): Result {
+  runOnMaster<Result>(sender: Sender, work: (engine: Engine) => Result): Result {
     const { engine } = this;
     if (engine === undefined) throw new Error('ECONNREFUSED');
-    return this.actFor(sender, () => work(engine));
+    return this.runAsSender(sender, () => work(engine));
   }
 
-  /** Like `serve`, for a socket-level client that is already connected to a particular server. */
-  actFor<Result>(sender: Sender, work: () => Result): Result {
+  /** Like `runOnMaster`, for a socket-level client that is already connected to a particular server. */
+  runAsSender<Result>(sender: Sender, work: () => Result): Result {
     this.#sender = sender;
     try {
       return work();
@@ -106,7 +106,7 @@ export class Server {
     if (this.engine === undefined) return;
     this.#recorder.write({ kind: 'crash', instance: this.name });
     this.#deployment.crash();
-    this.#listen();
+    this.#subscribeToWrites();
     this.#dropLinks();
   }
 
@@ -143,18 +143,18 @@ export class Server {
 
   flush(): void {
     if (this.engine === undefined) return;
-    const lost = this.#watch.resources;
+    const lost = this.#keyWatch.resources;
     this.#recorder.write({ kind: 'flush', instance: this.name, memory: 'empty', lost });
     for (const master of this.#deployment.masters) master.call('FLUSHALL');
   }
 
   /** Evicts the oldest lock key, as if the server were short of memory. */
   evict(): void {
-    const [key] = this.#watch.keys;
+    const [key] = this.#keyWatch.keys;
     if (key === undefined) return;
-    this.#goneKind = 'key-evicted';
+    this.#removalEventKind = 'key-evicted';
     for (const master of this.#deployment.masters) master.call('DEL', key);
-    this.#goneKind = 'key-released';
+    this.#removalEventKind = 'key-released';
   }
 
   close(): void {
@@ -164,14 +164,15 @@ export class Server {
   }
 
   /** Subscribes to the writes of the current masters, replacing any earlier subscriptions. */
-  #listen(): void {
+  #subscribeToWrites(): void {
     for (const unlisten of this.#unsubscribers) unlisten();
-    const take = (group: EffectGroup): void => this.#watch.read(group, this.#sender, this.#goneKind);
+    const take = (group: EffectGroup): void =>
+      this.#keyWatch.processWrites(group, this.#sender, this.#removalEventKind);
     this.#unsubscribers = this.#deployment.masters.map((master) => master.on('effect', take));
   }
 
   #dropLinks(): void {
-    if (this.#deployment.hasOneAddress) for (const link of this.#links) link.drop();
+    if (this.#deployment.hasOneAddress) for (const link of this.#links) link.dropConnections();
   }
 
   /**
@@ -180,18 +181,18 @@ export class Server {
    */
   #recordMasterChange({ kind, memory }: MasterChange): void {
     if (kind === 'failover') this.#dropLinks();
-    const found = memory === 'kept' ? [] : this.#findKeys();
-    const lost = memory === 'kept' ? [] : this.#lostKeys(found);
+    const found = memory === 'kept' ? [] : this.#dumpKeysAsCommands();
+    const lost = memory === 'kept' ? [] : this.#takeLostResources(found);
     this.#recorder.write({ kind, memory, instance: this.name, lost });
     const group = found.map((argv) => ({ db: 0, argv: argv as unknown as EffectGroup[number]['argv'] }));
-    this.#watch.read(group, NO_SENDER, 'key-released');
-    this.#listen();
+    this.#keyWatch.processWrites(group, NO_SENDER, 'key-released');
+    this.#subscribeToWrites();
   }
 
   /** Returns commands that would recreate the masters' current keys. */
-  #findKeys(): readonly (readonly string[])[] {
+  #dumpKeysAsCommands(): readonly (readonly string[])[] {
     return this.#deployment.masters.flatMap((master) =>
-      keysOf(master).flatMap((key) => writesOf(master, key)),
+      keysOf(master).flatMap((key) => dumpKeyAsCommands(master, key)),
     );
   }
 
@@ -199,17 +200,17 @@ export class Server {
    * Clears the list of tracked lock keys, and returns the resources that have lost a key. `found` contains the commands
    * that would recreate the surviving keys.
    */
-  #lostKeys(found: readonly (readonly string[])[]): readonly string[] {
-    const before = this.#watch.heldKeys;
-    this.#watch.forget();
-    const after = new Set(found.map((argv) => this.#watch.heldKeyOf(argv)?.name));
+  #takeLostResources(found: readonly (readonly string[])[]): readonly string[] {
+    const before = this.#keyWatch.heldKeys;
+    this.#keyWatch.untrackAll();
+    const after = new Set(found.map((argv) => this.#keyWatch.heldKeyOf(argv)?.name));
     const gone = before.filter(({ name }) => !after.has(name));
     return [...new Set(gone.map(({ resource }) => resource))];
   }
 }
 
 /** Returns commands that would recreate a key, if it is a string or a sorted set. */
-function writesOf(engine: Engine, key: string): readonly (readonly string[])[] {
+function dumpKeyAsCommands(engine: Engine, key: string): readonly (readonly string[])[] {
   const type = engine.call('TYPE', key);
   if (type === 'zset') {
     const readers = engine.call('ZRANGE', key, 0, -1, 'WITHSCORES') as readonly (readonly [string, number])[];

@@ -5,16 +5,16 @@
 import type { Core } from '../../../embedded/core/core.ts';
 import type { ServerAddress } from '../../../embedded/core/port/replication.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import type { Host, Listener } from '../../../embedded/engine/server-host.ts';
+import type { Listener, ServerHost } from '../../../embedded/engine/server-host.ts';
 import type { Machine } from '../world/machine.ts';
 import type { EnginePool } from './engine-pool.ts';
 
-export class SimulatedHost implements Host {
+export class SimulatedHost implements ServerHost {
   readonly #machine: Machine;
   readonly #pool: EnginePool;
   readonly #onPromoted: (engine: Engine, before: Engine | undefined) => void;
   readonly #engines = new Map<Core, Engine>();
-  readonly #listening = new Map<number, Core>();
+  readonly #coreByPort = new Map<number, Core>();
 
   /** @param onPromoted called when an engine replaces another as master */
   constructor(
@@ -42,7 +42,7 @@ export class SimulatedHost implements Host {
   }
 
   async openCore(core: Core, { port }: ServerAddress): Promise<Listener> {
-    this.#listening.set(port, core);
+    this.#coreByPort.set(port, core);
     return { port, close: async () => this.#stopListening(core) };
   }
 
@@ -54,22 +54,22 @@ export class SimulatedHost implements Host {
   }
 
   coreAt(port: number): Core | undefined {
-    return this.#listening.get(port);
+    return this.#coreByPort.get(port);
   }
 
   isOpen({ core }: Engine): boolean {
-    return [...this.#listening.values()].includes(core);
+    return [...this.#coreByPort.values()].includes(core);
   }
 
   /** Returns all engines to the pool. */
-  end(): void {
-    this.#listening.clear();
+  releaseEngines(): void {
+    this.#coreByPort.clear();
     for (const engine of this.#engines.values()) this.#pool.stop(engine);
     for (const engine of this.#engines.values()) this.#pool.giveBack(engine);
     this.#engines.clear();
   }
 
   #stopListening(core: Core): void {
-    for (const [port, each] of this.#listening) if (each === core) this.#listening.delete(port);
+    for (const [port, each] of this.#coreByPort) if (each === core) this.#coreByPort.delete(port);
   }
 }

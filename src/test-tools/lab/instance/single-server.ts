@@ -10,11 +10,11 @@ import type { Timeline } from '../world/timeline.ts';
 import { type DataLoss, type Deployment, isSnapshot, type MasterChange } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
 
-export interface SingleServerTools {
+export interface SingleServerContext {
   readonly timeline: Timeline;
   readonly pool: EnginePool;
   /** How many restarts and failovers the plan has for this server. A hidden replica is kept only while some remain. */
-  readonly recoveries: number;
+  readonly plannedRecoveryCount: number;
   readonly onChange: (change: MasterChange) => void;
 }
 
@@ -22,25 +22,25 @@ export interface SingleServerTools {
 export const PORT = 6379;
 const US_PER_MS = 1000;
 /** A margin against rounding, so that a write exactly as old as the cutoff is kept. */
-const HALF_US_IN_MS = 0.0005;
+const ROUNDING_MARGIN_MS = 0.0005;
 
 export class SingleServer implements Deployment {
   readonly hasOneAddress = true;
   readonly ports = [PORT];
   readonly #machine: Machine;
-  readonly #tools: SingleServerTools;
+  readonly #context: SingleServerContext;
   #recoveriesLeft: number;
   #engine: Engine;
   #replica: Engine | undefined;
   #isRunning = true;
   #lagUs = 0;
 
-  constructor(machine: Machine, tools: SingleServerTools) {
+  constructor(machine: Machine, tools: SingleServerContext) {
     this.#machine = machine;
-    this.#tools = tools;
-    this.#recoveriesLeft = tools.recoveries;
+    this.#context = tools;
+    this.#recoveriesLeft = tools.plannedRecoveryCount;
     this.#engine = tools.pool.take(machine);
-    this.#follow();
+    this.#attachReplica();
   }
 
   get masters(): readonly Engine[] {
@@ -55,7 +55,7 @@ export class SingleServer implements Deployment {
 
   crash(): void {
     this.#isRunning = false;
-    this.#tools.pool.stop(this.#engine);
+    this.#context.pool.stop(this.#engine);
   }
 
   restart(loss: DataLoss): void {
@@ -70,11 +70,11 @@ export class SingleServer implements Deployment {
   }
 
   failback(lagUs: number): void {
-    const { pool, onChange } = this.#tools;
+    const { pool, onChange } = this.#context;
     const [master, interim] = [this.#engine, this.#replica];
     if (interim === undefined) return;
     this.crash();
-    pool.promote(interim, this.#ageMs({ lastUs: Math.max(lagUs, this.#lagUs) }));
+    pool.promote(interim, this.#lossWindowMs({ lastUs: Math.max(lagUs, this.#lagUs) }));
     this.#isRunning = true;
     // The history must first see the interim master's data, because synchronising with it isn't a client's write.
     this.#engine = interim;
@@ -84,7 +84,7 @@ export class SingleServer implements Deployment {
     master.core.replication.get()?.promote({ loseLastMs: 0 });
     this.#engine = master;
     this.#recoveriesLeft--;
-    this.#follow();
+    this.#attachReplica();
     onChange({ kind: 'failover', memory: 'kept' });
     pool.giveBack(interim);
   }
@@ -100,26 +100,26 @@ export class SingleServer implements Deployment {
 
   close(): void {
     this.#isRunning = false;
-    this.#tools.pool.giveBack(this.#engine);
-    if (this.#replica !== undefined) this.#tools.pool.giveBack(this.#replica);
+    this.#context.pool.giveBack(this.#engine);
+    if (this.#replica !== undefined) this.#context.pool.giveBack(this.#replica);
   }
 
   #recover(loss: DataLoss, change: MasterChange): void {
-    const { pool, onChange } = this.#tools;
+    const { pool, onChange } = this.#context;
     const before = this.#engine;
     const replica = this.#replica;
     if (replica !== undefined && loss !== 'all') {
-      pool.promote(replica, this.#ageMs(loss));
+      pool.promote(replica, this.#lossWindowMs(loss));
       this.#engine = replica;
     } else {
       if (replica !== undefined) pool.giveBack(replica);
       this.#engine = pool.take(this.#machine, before);
     }
     this.#isRunning = true;
-    if (isSnapshot(loss)) this.#dropShare(loss.losesShare);
+    if (isSnapshot(loss)) this.#deleteRandomKeys(loss.missingKeyFraction);
     if (isSnapshot(loss) && loss.loadingSinceUs !== undefined) this.#loadInNewProcess(loss.loadingSinceUs);
     this.#recoveriesLeft--;
-    this.#follow();
+    this.#attachReplica();
     onChange(change);
     // Giving the old engine back to the pool deletes its data. Do that only after `onChange`, or the deletion would be
     // recorded in the history.
@@ -128,7 +128,7 @@ export class SingleServer implements Deployment {
 
   /** Moves the data to a process that has never been a replica, and that started at `startedUs`. */
   #loadInNewProcess(startedUs: number): void {
-    const { pool, timeline } = this.#tools;
+    const { pool, timeline } = this.#context;
     const [saved, engine] = [this.#engine, pool.take(this.#machine)];
     for (const key of keysOf(saved)) {
       const expiresAtMs = Math.max(0, Number(saved.call('PEXPIRETIME', key)));
@@ -139,22 +139,22 @@ export class SingleServer implements Deployment {
     pool.giveBack(saved);
   }
 
-  #follow(): void {
+  #attachReplica(): void {
     this.#replica =
-      this.#recoveriesLeft > 0 ? this.#tools.pool.follow(this.#engine, this.#machine) : undefined;
+      this.#recoveriesLeft > 0 ? this.#context.pool.follow(this.#engine, this.#machine) : undefined;
   }
 
   /** Returns how far back the loss of recent writes reaches, in milliseconds on the machine's monotonic clock. */
-  #ageMs(loss: Exclude<DataLoss, 'all'>): number {
+  #lossWindowMs(loss: Exclude<DataLoss, 'all'>): number {
     if (loss === 'nothing') return 0;
-    const { nowUs } = this.#tools.timeline;
+    const { nowUs } = this.#context.timeline;
     const { monotonic } = this.#machine;
     const untilUs = isSnapshot(loss) ? loss.takenUs : nowUs - loss.lastUs;
     if (untilUs === nowUs) return 0;
-    return (monotonic.readAt(nowUs) - monotonic.readAt(untilUs)) / US_PER_MS - HALF_US_IN_MS;
+    return (monotonic.readAt(nowUs) - monotonic.readAt(untilUs)) / US_PER_MS - ROUNDING_MARGIN_MS;
   }
 
-  #dropShare(share: number): void {
+  #deleteRandomKeys(share: number): void {
     if (share === 0) return;
     for (const key of keysOf(this.#engine)) if (this.#machine.random() < share) this.#engine.call('DEL', key);
   }

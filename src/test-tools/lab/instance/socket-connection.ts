@@ -16,20 +16,20 @@ export interface ConnectionEnd {
 }
 
 /** Command name lookup tables, cached per engine because engines are reused. */
-const NAMES = new WeakMap<Core, NameTable<Command>>();
+const COMMAND_TABLE_CACHE = new WeakMap<Core, NameTable<Command>>();
 
-function namesOf(core: Core): NameTable<Command> {
-  let names = NAMES.get(core);
+function commandTableOf(core: Core): NameTable<Command> {
+  let names = COMMAND_TABLE_CACHE.get(core);
   if (names === undefined) {
     names = new NameTable<Command>(core.commands);
-    NAMES.set(core, names);
+    COMMAND_TABLE_CACHE.set(core, names);
   }
   return names;
 }
 
 export function openConnection(core: Core, { addr, laddr, send, end }: ConnectionEnd): Connection {
-  return new Connection(core, namesOf(core), {
-    flushAtEnd: (connection) => connection.flush(),
+  return new Connection(core, commandTableOf(core), {
+    flushAtTurnEnd: (connection) => connection.flush(),
     // Copy the bytes, because the connection reuses its buffer.
     write: (bytes) => send(Buffer.from(bytes)),
     pendingBytes: 0,

@@ -34,16 +34,16 @@ export interface LinkQuality {
 /** How long TCP waits before it retransmits. */
 const RETRANSMIT_US = 200_000;
 /** The maximum number of times that one message is lost and retransmitted. */
-const MAX_LOSSES = 4;
+const MAX_RETRANSMISSIONS = 4;
 /** How many one-way delays a handshake takes. */
 const HANDSHAKE_TRIPS = 2;
 
 const NO_EXTRA_DELAY = () => 0;
 
 export interface Message {
-  readonly way: Direction;
+  readonly direction: Direction;
   /** Describes the message for the history. */
-  readonly text: () => string;
+  readonly describe: () => string;
   readonly deliver: () => void;
 }
 
@@ -59,28 +59,28 @@ export class Link {
   readonly #quality: LinkQuality;
   readonly #connections = new Set<Connection>();
   readonly #blocked: Record<Direction, boolean> = { to: false, from: false };
-  readonly #lateUs: () => number;
+  readonly #nextPlannedDelayUs: () => number;
   /** The shortest and longest delay of a message. */
-  readonly #range: readonly [number, number];
+  readonly #delayRangeUs: readonly [number, number];
   readonly #subscriptions = new Set<() => void>();
   /** Whether the instance refuses new subscriptions. */
   refusesSubscriptions = false;
   #extraDelayUs = 0;
-  #lossShare: number;
+  #lossRate: number;
 
-  /** @param tools `lateUs` is called once per message, and returns an extra delay for that message */
+  /** @param tools `nextPlannedDelayUs` is called once per message, and returns an extra delay for that message */
   constructor(
     ends: LinkEnds,
     quality: LinkQuality,
     tools: { recorder: Recorder; chance: SeededRandom; lateUs?: () => number },
   ) {
-    this.#lateUs = tools.lateUs ?? NO_EXTRA_DELAY;
+    this.#nextPlannedDelayUs = tools.lateUs ?? NO_EXTRA_DELAY;
     this.#ends = ends;
     this.recorder = tools.recorder;
     this.#random = tools.chance;
     this.#quality = quality;
-    this.#lossShare = quality.lossShare;
-    this.#range = rangeOf(quality, tools.chance);
+    this.#lossRate = quality.lossShare;
+    this.#delayRangeUs = pickDelayRange(quality, tools.chance);
   }
 
   get ends(): LinkEnds {
@@ -89,7 +89,7 @@ export class Link {
 
   /** Attaches the link to the client's restarted process, and cuts the old process's connections. */
   rebind(client: Machine): void {
-    this.cut();
+    this.resetSilently();
     this.#ends = { ...this.#ends, client };
   }
 
@@ -113,38 +113,38 @@ export class Link {
   block(way: Direction | 'both'): void {
     if (way !== 'from') this.#blocked.to = true;
     if (way !== 'to') this.#blocked.from = true;
-    this.#write({ kind: 'partition', way });
+    this.#recordEvent({ kind: 'partition', way });
   }
 
   /** Ends all faults on the link, and resends the messages that were held back. */
   heal(): void {
     const wasSlow = this.#extraDelayUs > 0;
     const isFaulty = this.#blocked.to || this.#blocked.from || wasSlow;
-    this.#lossShare = this.#quality.lossShare;
+    this.#lossRate = this.#quality.lossShare;
     if (!isFaulty) return;
     this.#blocked.to = false;
     this.#blocked.from = false;
     this.#extraDelayUs = 0;
-    this.#write({ kind: 'heal' });
+    this.#recordEvent({ kind: 'heal' });
     for (const connection of this.#connections) {
-      if (wasSlow) connection.hurry();
-      connection.sendAgain();
+      if (wasSlow) connection.rescheduleInFlight();
+      connection.resendHeldMessages();
     }
   }
 
   /** Resets all connections, so that the client sees them close immediately. */
   reset(): void {
-    this.#write({ kind: 'reset' });
-    this.cut();
+    this.#recordEvent({ kind: 'reset' });
+    this.resetSilently();
   }
 
   /** Like `reset`, but records no event in the history. */
-  cut(): void {
-    for (const connection of [...this.#connections]) connection.cut();
+  resetSilently(): void {
+    for (const connection of [...this.#connections]) connection.reset();
   }
 
   /** Closes all connections and discards the messages in flight, because the instance has gone down. */
-  drop(): void {
+  dropConnections(): void {
     for (const connection of [...this.#connections]) connection.end();
   }
 
@@ -167,18 +167,18 @@ export class Link {
 
   slow(byUs: number): void {
     this.#extraDelayUs = byUs;
-    this.#write({ kind: 'delay', byUs });
+    this.#recordEvent({ kind: 'delay', byUs });
   }
 
-  lose(share: number): void {
-    this.#lossShare = share;
+  setLossRate(share: number): void {
+    this.#lossRate = share;
   }
 
   /** Returns a random delay for one message, including any retransmissions. */
   randomDelayUs(): number {
-    const [leastUs, mostUs] = this.#range;
-    let underWayUs = this.#random.whole(leastUs, mostUs) + this.#extraDelayUs;
-    for (let i = 0; i < MAX_LOSSES && this.#random.happens(this.#lossShare); i++)
+    const [leastUs, mostUs] = this.#delayRangeUs;
+    let underWayUs = this.#random.nextInt(leastUs, mostUs) + this.#extraDelayUs;
+    for (let i = 0; i < MAX_RETRANSMISSIONS && this.#random.chance(this.#lossRate); i++)
       underWayUs += RETRANSMIT_US << i;
     return underWayUs;
   }
@@ -187,20 +187,20 @@ export class Link {
    * Returns the extra delay that the run's plan specifies for the message being sent. The history records it as a
    * `delay` event followed at once by `heal`.
    */
-  lateUs(): number {
-    const byUs = this.#lateUs();
+  nextPlannedDelayUs(): number {
+    const byUs = this.#nextPlannedDelayUs();
     if (byUs > 0) {
-      this.#write({ kind: 'delay', byUs });
-      this.#write({ kind: 'heal' });
+      this.#recordEvent({ kind: 'delay', byUs });
+      this.#recordEvent({ kind: 'heal' });
     }
     return byUs;
   }
 
-  forget(connection: Connection): void {
+  removeConnection(connection: Connection): void {
     this.#connections.delete(connection);
   }
 
-  #write(
+  #recordEvent(
     newEvent:
       | { kind: 'heal' | 'reset' }
       | { kind: 'partition'; way: Direction | 'both' }
@@ -214,7 +214,7 @@ export class Link {
 export class Connection {
   readonly #link: Link;
   readonly #onClose: () => void;
-  readonly #lastAtUs: Record<Direction, number>;
+  readonly #lastDeliveryAtUs: Record<Direction, number>;
   readonly #heldBack: Message[] = [];
   /** The messages in flight, in the order they were sent. */
   #inFlight: Message[] = [];
@@ -225,7 +225,7 @@ export class Connection {
     this.#link = link;
     this.#onClose = onClose;
     const readyAtUs = link.recorder.nowUs + (handshake > 0 ? handshake * link.randomDelayUs() : 0);
-    this.#lastAtUs = { to: readyAtUs, from: readyAtUs };
+    this.#lastDeliveryAtUs = { to: readyAtUs, from: readyAtUs };
   }
 
   get isOpen(): boolean {
@@ -234,33 +234,33 @@ export class Connection {
 
   send(message: Message): void {
     const { recorder } = this.#link;
-    const lateUs = this.#link.lateUs();
+    const lateUs = this.#link.nextPlannedDelayUs();
     if (!recorder.recordsMessages) {
-      this.#pass(message, lateUs);
+      this.#transmit(message, lateUs);
       return;
     }
-    const number = recorder.nextMessage();
-    const text = message.text();
-    this.#write('sent', { number, text, way: message.way });
+    const number = recorder.nextMessageNumber();
+    const text = message.describe();
+    this.#recordMessage('sent', { number, text, way: message.direction });
     const deliver = () => {
-      this.#write('delivered', { number, text, way: message.way });
+      this.#recordMessage('delivered', { number, text, way: message.direction });
       message.deliver();
     };
-    this.#pass({ ...message, deliver }, lateUs);
+    this.#transmit({ ...message, deliver }, lateUs);
   }
 
-  sendAgain(): void {
-    for (const message of this.#heldBack.splice(0)) this.#pass(message, RETRANSMIT_US);
+  resendHeldMessages(): void {
+    for (const message of this.#heldBack.splice(0)) this.#transmit(message, RETRANSMIT_US);
   }
 
   /** Reschedules the messages in flight as if they were sent now. Called when a slow link recovers. */
-  hurry(): void {
+  rescheduleInFlight(): void {
     if (!this.#isOpen) return;
     const messages = this.#inFlight.splice(0);
     const { nowUs } = this.#link.recorder;
-    this.#lastAtUs.to = Math.min(this.#lastAtUs.to, nowUs);
-    this.#lastAtUs.from = Math.min(this.#lastAtUs.from, nowUs);
-    for (const message of messages) this.#plan({ ...message }, this.#link.randomDelayUs());
+    this.#lastDeliveryAtUs.to = Math.min(this.#lastDeliveryAtUs.to, nowUs);
+    this.#lastDeliveryAtUs.from = Math.min(this.#lastDeliveryAtUs.from, nowUs);
+    for (const message of messages) this.#scheduleDelivery({ ...message }, this.#link.randomDelayUs());
   }
 
   /** Closes the connection locally. Messages in flight are lost, and `onClose` is not called. */
@@ -268,7 +268,7 @@ export class Connection {
     this.#isOpen = false;
     this.#heldBack.length = 0;
     this.#inFlight.length = 0;
-    this.#link.forget(this);
+    this.#link.removeConnection(this);
     const action = this.#afterArrival;
     this.#afterArrival = undefined;
     action?.();
@@ -285,49 +285,49 @@ export class Connection {
    * Resets the connection, so that the client sees it close immediately. Messages that the client has already sent
    * still reach the instance.
    */
-  cut(): void {
+  reset(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#heldBack.length = 0;
-    this.#inFlight = this.#inFlight.filter(({ way }) => way === 'to');
+    this.#inFlight = this.#inFlight.filter(({ direction }) => direction === 'to');
     if (this.#inFlight.length === 0) this.close();
     this.#onClose();
   }
 
   /**
-   * After `cut`, runs `action` once all messages that were still in flight to the instance have arrived or been lost.
+   * After `resetSilently`, runs `action` once all messages that were still in flight to the instance have arrived or been lost.
    */
   afterArrival(action: () => void): void {
     if (this.#inFlight.length === 0) action();
     else this.#afterArrival = action;
   }
 
-  #pass(message: Message, laterUs = 0): void {
-    const { way } = message;
+  #transmit(message: Message, laterUs = 0): void {
+    const { direction } = message;
     if (!this.#isOpen) return;
-    if (this.#link.isBlocked(way)) {
+    if (this.#link.isBlocked(direction)) {
       this.#heldBack.push(message);
       return;
     }
-    this.#plan(message, laterUs + this.#link.randomDelayUs());
+    this.#scheduleDelivery(message, laterUs + this.#link.randomDelayUs());
   }
 
-  #plan(message: Message, afterUs: number): void {
-    const { way } = message;
+  #scheduleDelivery(message: Message, afterUs: number): void {
+    const { direction } = message;
     const nowUs = this.#link.recorder.nowUs;
     // Deliver at least 1 µs after the previous message, because simultaneous events run in random order.
-    const atUs = Math.max(nowUs + afterUs, this.#lastAtUs[way] + 1);
-    this.#lastAtUs[way] = atUs;
+    const atUs = Math.max(nowUs + afterUs, this.#lastDeliveryAtUs[direction] + 1);
+    this.#lastDeliveryAtUs[direction] = atUs;
     const { client, instance } = this.#link.ends;
     this.#inFlight.push(message);
-    (way === 'to' ? instance : client).after(atUs - nowUs, () => {
+    (direction === 'to' ? instance : client).scheduleAfter(atUs - nowUs, () => {
       if (!removeItem(this.#inFlight, message)) return;
       message.deliver();
       if (!this.#isOpen && this.#inFlight.length === 0) this.close();
     });
   }
 
-  #write(
+  #recordMessage(
     kind: 'sent' | 'delivered',
     { number, text, way }: { number: number; text: string; way: Direction },
   ): void {
@@ -346,12 +346,12 @@ export class Connection {
 /**
  * Returns a link's delay range. With low jitter the range is narrow, so that a nearby instance is consistently fast.
  */
-function rangeOf(
+function pickDelayRange(
   { leastUs, mostUs, jitterShare }: LinkQuality,
   random: SeededRandom,
 ): readonly [number, number] {
   if (jitterShare === 1) return [leastUs, mostUs];
-  const ownUs = random.whole(leastUs, mostUs);
+  const ownUs = random.nextInt(leastUs, mostUs);
   return [
     Math.round(ownUs - jitterShare * (ownUs - leastUs)),
     Math.round(ownUs + jitterShare * (mostUs - ownUs)),

@@ -38,7 +38,7 @@ const MAX_DESCRIPTION_LENGTH = 200;
  * Creates a client.
  * @param sender returns the client and call that the process is currently acting for
  */
-export function portClient(connection: PortConnection, sender: () => Sender): object {
+export function createPortClient(connection: PortConnection, sender: () => Sender): object {
   const send = (name: string, given: readonly unknown[]): unknown => {
     const callback = given.at(-1);
     const hasCallback = typeof callback === 'function';
@@ -79,11 +79,12 @@ function sendCommand(
   name: string,
   words: readonly Argument[],
 ): Promise<unknown> {
-  return connection.ask({
-    text: () => [name, ...words].map(String).join(' ').replace(/\s+/g, ' ').slice(0, MAX_DESCRIPTION_LENGTH),
-    work: () => connection.server.serve(sender, (engine) => engine.call(name, ...words)),
-    isPlain: true,
-    answered: (result) => JSON.stringify(result ?? null).slice(0, MAX_DESCRIPTION_LENGTH),
+  return connection.sendCall({
+    describeRequest: () =>
+      [name, ...words].map(String).join(' ').replace(/\s+/g, ' ').slice(0, MAX_DESCRIPTION_LENGTH),
+    execute: () => connection.server.runOnMaster(sender, (engine) => engine.call(name, ...words)),
+    isSynchronous: true,
+    describeReply: (result) => JSON.stringify(result ?? null).slice(0, MAX_DESCRIPTION_LENGTH),
   });
 }
 

@@ -7,25 +7,25 @@ import { removeItem } from '../world/remove-item.ts';
 import type { Connection, Link } from './link.ts';
 
 /** The part of a server that a connection needs. */
-export type PortServer = Pick<Server, 'name' | 'serve'>;
+export type PortServer = Pick<Server, 'name' | 'runOnMaster'>;
 
-/** A call to an instance. `text` and `answered` describe the request and the reply for the history. */
+/** A call to an instance. `describeRequest` and `describeReply` describe the request and the reply for the history. */
 export interface PortCall {
-  readonly text: () => string;
+  readonly describeRequest: () => string;
   /** Executes the call on the instance. */
-  readonly work: () => unknown;
-  /** Whether `work` is fully synchronous, so that the microtask queue needn't be drained afterwards. */
-  readonly isPlain: boolean;
-  readonly answered: (result: unknown) => string;
+  readonly execute: () => unknown;
+  /** Whether `execute` is fully synchronous, so that the microtask queue needn't be drained afterwards. */
+  readonly isSynchronous: boolean;
+  readonly describeReply: (result: unknown) => string;
   /** Called on the client just before a successful reply is delivered. */
-  readonly onAnswer?: () => void;
+  readonly onReply?: () => void;
 }
 
 export class PortConnection {
   readonly link: Link;
   readonly server: PortServer;
   readonly #onLost: () => void;
-  readonly #waiting: ((reason: Error) => void)[] = [];
+  readonly #pendingRejecters: ((reason: Error) => void)[] = [];
   #connection: Connection | undefined;
 
   /** @param onLost called when the connection is lost, before the pending calls are rejected */
@@ -37,34 +37,34 @@ export class PortConnection {
 
   /** Returns the open connection, connecting first if necessary. */
   connect(): Connection {
-    this.#connection ??= this.link.open(() => this.#lose());
+    this.#connection ??= this.link.open(() => this.#onConnectionLost());
     return this.#connection;
   }
 
   /** Sends a call. Rejects if the instance replies with an error, or if the connection is lost. */
-  ask({ text, work, isPlain, answered, onAnswer }: PortCall): Promise<unknown> {
+  sendCall({ describeRequest, execute, isSynchronous, describeReply, onReply }: PortCall): Promise<unknown> {
     const connection = this.connect();
     return new Promise((resolve, reject) => {
-      this.#waiting.push(reject);
+      this.#pendingRejecters.push(reject);
       const answer = (settle: () => void, said: () => string) =>
         connection.send({
-          way: 'from',
-          text: said,
+          direction: 'from',
+          describe: said,
           deliver: () => {
-            removeItem(this.#waiting, reject);
+            removeItem(this.#pendingRejecters, reject);
             settle();
           },
         });
       const serve = () => {
-        if (isPlain) this.link.ends.instance.skipDrain();
+        if (isSynchronous) this.link.ends.instance.skipMicrotaskDrain();
         try {
-          const result = work();
+          const result = execute();
           answer(
             () => {
-              onAnswer?.();
+              onReply?.();
               resolve(result);
             },
-            () => answered(result),
+            () => describeReply(result),
           );
         } catch (error) {
           answer(
@@ -73,7 +73,7 @@ export class PortConnection {
           );
         }
       };
-      connection.send({ way: 'to', text, deliver: serve });
+      connection.send({ direction: 'to', describe: describeRequest, deliver: serve });
     });
   }
 
@@ -81,11 +81,11 @@ export class PortConnection {
    * Handles a lost connection. The pending calls are rejected in an event on the client's machine, so that a paused
    * process only finds out when it resumes.
    */
-  #lose(): void {
+  #onConnectionLost(): void {
     this.#connection = undefined;
-    const lost = this.#waiting.splice(0);
+    const lost = this.#pendingRejecters.splice(0);
     this.#onLost();
-    this.link.ends.client.after(1, () => {
+    this.link.ends.client.scheduleAfter(1, () => {
       for (const reject of lost) reject(new Error('Connection is closed.'));
     });
   }

@@ -4,21 +4,21 @@
  */
 import { engineInstance } from '../../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
-import { nameOwners, recordOwners } from '../history/lock-value.ts';
+import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
 import type { Sender } from '../history/recorder.ts';
 import type { Link } from './link.ts';
 import { PortConnection, type PortServer } from './port-connection.ts';
 
 /** The error that Redis returns to a user who isn't allowed to subscribe. */
-const NO_SUBSCRIPTION = 'NOPERM No permissions to access a channel';
+const SUBSCRIBE_DENIED_ERROR = 'NOPERM No permissions to access a channel';
 /** How long a client waits before it connects or subscribes again. */
-const RECONNECT_US = 20_000;
+const RECONNECT_DELAY_US = 20_000;
 
 interface Subscription {
   readonly channel: string;
   readonly onMessage: (message: string) => void;
   stop: Unsubscribe | undefined;
-  isOver: boolean;
+  isCancelled: boolean;
 }
 
 export class PortInstance implements Instance {
@@ -29,14 +29,14 @@ export class PortInstance implements Instance {
   readonly #subscriptions = new Set<Subscription>();
   readonly #reconnectListeners: (() => void)[] = [];
   /** Whether the connection was lost and the server hasn't replied since. */
-  #isLost = false;
+  #isDisconnected = false;
   #isPinging = false;
   #isClosed = false;
 
   /** @param sender returns the client and call that the process is currently acting for */
   constructor(link: Link, server: PortServer, sender: () => Sender) {
     this.name = server.name;
-    this.#connection = new PortConnection(link, server, () => this.#lose());
+    this.#connection = new PortConnection(link, server, () => this.#onConnectionLost());
     this.#server = server;
     this.#sender = sender;
   }
@@ -44,9 +44,9 @@ export class PortInstance implements Instance {
   evaluate(script: Script, keys: readonly string[], args: readonly string[]): Promise<unknown> {
     const sender = this.#sender();
     recordOwners(this.#connection.link.recorder, args, sender);
-    const text = () => `${script.name} ${this.#readable(args)}`;
+    const text = () => `${script.name} ${this.#formatForHistory(args)}`;
     const work = () =>
-      this.#server.serve(sender, (engine) =>
+      this.#server.runOnMaster(sender, (engine) =>
         engineInstance(engine, this.name).evaluate(script, keys, args, NEVER_ABORTED),
       );
     return this.#send(text, work, true);
@@ -69,36 +69,40 @@ export class PortInstance implements Instance {
   }
 
   async subscribe(channel: string, onMessage: (message: string) => void): Promise<Unsubscribe> {
-    const subscription: Subscription = { channel, onMessage, stop: undefined, isOver: false };
+    const subscription: Subscription = { channel, onMessage, stop: undefined, isCancelled: false };
     this.#subscriptions.add(subscription);
     try {
-      await this.#listen(subscription);
+      await this.#sendSubscribe(subscription);
     } catch (error) {
       this.#subscriptions.delete(subscription);
       throw error;
     }
     return () => {
-      subscription.isOver = true;
+      subscription.isCancelled = true;
       this.#subscriptions.delete(subscription);
       subscription.stop?.();
     };
   }
 
-  #listen(subscription: Subscription): Promise<unknown> {
+  #sendSubscribe(subscription: Subscription): Promise<unknown> {
     const { channel, onMessage } = subscription;
     const connection = this.#connection.connect();
     return this.#send(
       () => `subscribe ${channel}`,
       () =>
-        this.#server.serve(this.#sender(), (engine) => {
+        this.#server.runOnMaster(this.#sender(), (engine) => {
           const { link } = this.#connection;
-          if (link.refusesSubscriptions) throw new Error(NO_SUBSCRIPTION);
+          if (link.refusesSubscriptions) throw new Error(SUBSCRIBE_DENIED_ERROR);
           const deliver = (message: string) =>
-            connection.send({ way: 'from', text: () => 'message', deliver: () => onMessage(message) });
+            connection.send({
+              direction: 'from',
+              describe: () => 'message',
+              deliver: () => onMessage(message),
+            });
           void engineInstance(engine, this.name)
             .subscribe?.(channel, deliver)
             .then((stop) => {
-              if (subscription.isOver || !connection.isOpen) return stop();
+              if (subscription.isCancelled || !connection.isOpen) return stop();
               const forget = link.addSubscription(stop);
               subscription.stop = () => {
                 forget();
@@ -109,46 +113,56 @@ export class PortInstance implements Instance {
     );
   }
 
-  #send(text: () => string, work: () => unknown, isPlain = false): Promise<unknown> {
-    const answered = (result: unknown) => this.#readable(result);
-    return this.#connection.ask({ text, work, isPlain, answered, onAnswer: this.#onAnswer });
+  #send(describeRequest: () => string, execute: () => unknown, isSynchronous = false): Promise<unknown> {
+    const describeReply = (result: unknown) => this.#formatForHistory(result);
+    return this.#connection.sendCall({
+      describeRequest,
+      execute,
+      isSynchronous,
+      describeReply,
+      onReply: this.#onReply,
+    });
   }
 
   #call(command: string): Promise<unknown> {
-    const work = () => this.#server.serve(this.#sender(), (engine) => engine.call(command));
+    const work = () => this.#server.runOnMaster(this.#sender(), (engine) => engine.call(command));
     return this.#send(() => command.toLowerCase(), work, true);
   }
 
-  readonly #onAnswer = (): void => {
-    if (!this.#isLost) return;
-    this.#isLost = false;
+  readonly #onReply = (): void => {
+    if (!this.#isDisconnected) return;
+    this.#isDisconnected = false;
     for (const listener of this.#reconnectListeners) listener();
   };
 
   /** Pings after a lost connection, because real clients reconnect on their own even when they have nothing to send. */
   #pingUntilAnswered(): void {
-    if (this.#isPinging || !this.#isLost || this.#isClosed || this.#reconnectListeners.length === 0) return;
+    if (this.#isPinging || !this.#isDisconnected || this.#isClosed || this.#reconnectListeners.length === 0)
+      return;
     this.#isPinging = true;
     const again = () => {
       this.#isPinging = false;
       this.#pingUntilAnswered();
     };
-    this.#connection.link.ends.client.after(RECONNECT_US, () => void this.#call('PING').then(again, again));
+    this.#connection.link.ends.client.scheduleAfter(
+      RECONNECT_DELAY_US,
+      () => void this.#call('PING').then(again, again),
+    );
   }
 
-  #lose(): void {
-    this.#isLost = true;
+  #onConnectionLost(): void {
+    this.#isDisconnected = true;
     this.#pingUntilAnswered();
     for (const { stop } of this.#subscriptions) stop?.();
     if (this.#subscriptions.size === 0) return;
-    this.#connection.link.ends.client.after(RECONNECT_US, () => this.#resubscribe());
+    this.#connection.link.ends.client.scheduleAfter(RECONNECT_DELAY_US, () => this.#resubscribe());
   }
 
   #resubscribe(): void {
     for (const subscription of this.#subscriptions)
-      this.#listen(subscription).catch(() => {
-        this.#connection.link.ends.client.after(RECONNECT_US, () => {
-          if (!subscription.isOver) void this.#listen(subscription).catch(() => {});
+      this.#sendSubscribe(subscription).catch(() => {
+        this.#connection.link.ends.client.scheduleAfter(RECONNECT_DELAY_US, () => {
+          if (!subscription.isCancelled) void this.#sendSubscribe(subscription).catch(() => {});
         });
       });
   }
@@ -157,8 +171,12 @@ export class PortInstance implements Instance {
    * Formats a value as JSON, replacing each random lock value with the name of its owner, so that the same seed always
    * gives the same text.
    */
-  #readable(value: unknown): string {
-    return nameOwners(this.#connection.link.recorder, JSON.stringify(value ?? null), this.#sender());
+  #formatForHistory(value: unknown): string {
+    return replaceValuesWithOwners(
+      this.#connection.link.recorder,
+      JSON.stringify(value ?? null),
+      this.#sender(),
+    );
   }
 }
 

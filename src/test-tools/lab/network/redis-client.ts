@@ -17,10 +17,10 @@ export interface OpenClients {
   close(): void;
 }
 
-type Listen = (event: 'error', listener: () => void) => unknown;
+type AddErrorListener = (event: 'error', listener: () => void) => unknown;
 
 interface Ioredis {
-  readonly on: Listen;
+  readonly on: AddErrorListener;
   disconnect(): void;
 }
 interface IoredisModule {
@@ -29,7 +29,7 @@ interface IoredisModule {
 }
 
 interface NodeRedis {
-  readonly on: Listen;
+  readonly on: AddErrorListener;
   connect(): Promise<unknown>;
   destroy(): void;
 }
@@ -37,46 +37,49 @@ type NodeRedisModule = Readonly<
   Record<'createClient' | 'createSentinel' | 'createCluster', (options: object) => NodeRedis>
 >;
 
-type Create<Module, Client> = { readonly [Name in Topology]: (module: Module, host: string) => Client };
-
-const addresses = (host: string, ports: readonly number[]) => ports.map((port) => ({ host, port }));
-
-const IOREDIS: Create<IoredisModule, Ioredis> = {
-  single: ({ Redis }, host) => new Redis({ host, port: PORT }),
-  sentinel: ({ Redis }, host) => new Redis({ name: MASTER_NAME, sentinels: addresses(host, SENTINEL_PORTS) }),
-  cluster: ({ Cluster }, host) => new Cluster(addresses(host, CLUSTER_PORTS)),
+type FactoryByTopology<Module, Client> = {
+  readonly [Name in Topology]: (module: Module, host: string) => Client;
 };
 
-const NODE_REDIS: Create<NodeRedisModule, NodeRedis> = {
+const toAddresses = (host: string, ports: readonly number[]) => ports.map((port) => ({ host, port }));
+
+const IOREDIS_FACTORIES: FactoryByTopology<IoredisModule, Ioredis> = {
+  single: ({ Redis }, host) => new Redis({ host, port: PORT }),
+  sentinel: ({ Redis }, host) =>
+    new Redis({ name: MASTER_NAME, sentinels: toAddresses(host, SENTINEL_PORTS) }),
+  cluster: ({ Cluster }, host) => new Cluster(toAddresses(host, CLUSTER_PORTS)),
+};
+
+const NODE_REDIS_FACTORIES: FactoryByTopology<NodeRedisModule, NodeRedis> = {
   single: ({ createClient }, host) => createClient({ socket: { host, port: PORT } }),
   sentinel: ({ createSentinel }, host) =>
-    createSentinel({ name: MASTER_NAME, sentinelRootNodes: addresses(host, SENTINEL_PORTS) }),
+    createSentinel({ name: MASTER_NAME, sentinelRootNodes: toAddresses(host, SENTINEL_PORTS) }),
   cluster: ({ createCluster }, host) =>
     createCluster({ rootNodes: CLUSTER_PORTS.map((port) => ({ url: `redis://${host}:${port}` })) }),
 };
 
-interface Opened {
+interface ClientHandle {
   readonly client: unknown;
   close(): void;
 }
-type Open = (module: unknown, topology: Topology, host: string) => Opened;
+type ClientOpener = (module: unknown, topology: Topology, host: string) => ClientHandle;
 
-const openIoredis: Open = (module, topology, host) => {
-  const client = IOREDIS[topology](module as IoredisModule, host);
+const openIoredis: ClientOpener = (module, topology, host) => {
+  const client = IOREDIS_FACTORIES[topology](module as IoredisModule, host);
   // Without a listener, ioredis logs connection errors. They reach the callers as rejections anyway.
   client.on('error', () => {});
   return { client, close: () => client.disconnect() };
 };
 
-const openNodeRedis: Open = (module, topology, host) => {
-  const client = NODE_REDIS[topology](module as NodeRedisModule, host);
+const openNodeRedis: ClientOpener = (module, topology, host) => {
+  const client = NODE_REDIS_FACTORIES[topology](module as NodeRedisModule, host);
   client.on('error', () => {});
   // node-redis reconnects automatically, and queues commands in the meantime.
   client.connect().catch(() => {});
   return { client, close: () => client.destroy() };
 };
 
-const OPEN: { readonly [Name in ClientName]: Open } = {
+const CLIENT_OPENERS: { readonly [Name in ClientName]: ClientOpener } = {
   ioredis: openIoredis,
   ioredis6: openIoredis,
   redis: openNodeRedis,
@@ -101,7 +104,7 @@ export function openClients(
   },
 ): OpenClients {
   const module = graph.require(name, from);
-  const opened = hosts.map((host) => OPEN[name](module, topology, host));
+  const opened = hosts.map((host) => CLIENT_OPENERS[name](module, topology, host));
   return {
     clients: opened.map(({ client }) => client),
     close: () => {

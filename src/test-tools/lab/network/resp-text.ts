@@ -8,23 +8,23 @@ const MAX_ARGUMENT_LENGTH = 40;
 const MAX_MESSAGE_LENGTH = 240;
 
 /** Formats the requests in a chunk of bytes. */
-export function readableRequest(bytes: Buffer): string {
-  const words = itemsOf(bytes, (word) => truncate(word, MAX_ARGUMENT_LENGTH));
+export function formatRequests(bytes: Buffer): string {
+  const words = extractRespValues(bytes, (word) => truncate(word, MAX_ARGUMENT_LENGTH));
   // A request may also be in the inline format.
   return truncate(words.length > 0 ? words.join(' ') : bytes.toString('latin1').trim(), MAX_MESSAGE_LENGTH);
 }
 
 /** Formats the replies in a chunk of bytes. */
-export function readableReply(bytes: Buffer): string {
+export function formatReplies(bytes: Buffer): string {
   if (bytes[0] === 0x25) return '(map)';
-  const values = itemsOf(bytes, (value) =>
+  const values = extractRespValues(bytes, (value) =>
     value.length > MAX_ARGUMENT_LENGTH ? '(text)' : truncate(value, MAX_ARGUMENT_LENGTH),
   );
   return truncate(values.join(' '), MAX_MESSAGE_LENGTH) || '(empty)';
 }
 
 /** Extracts the values from RESP data, dropping the length prefixes. `show` formats bulk strings. */
-function itemsOf(bytes: Buffer, show: (bulk: string) => string): readonly string[] {
+function extractRespValues(bytes: Buffer, show: (bulk: string) => string): readonly string[] {
   const lines = bytes.toString('latin1').split('\r\n');
   const items: string[] = [];
   for (let i = 0; i < lines.length; i++) {

@@ -12,7 +12,7 @@ import type { Server } from '../instance/server.ts';
 import { openConnection } from '../instance/socket-connection.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Connection, Link } from './link.ts';
-import { readableReply, readableRequest } from './resp-text.ts';
+import { formatReplies, formatRequests } from './resp-text.ts';
 
 /** An instance and the link to it. */
 export interface Route {
@@ -33,7 +33,7 @@ export class SocketNetwork implements Network {
   readonly #machine: Machine;
   readonly #sender: () => Sender;
   readonly #routes = new Map<string, Route>();
-  readonly #names = new Map<string, string>();
+  readonly #addressByName = new Map<string, string>();
   #lastPort = FIRST_LOCAL_PORT;
 
   /**
@@ -45,30 +45,31 @@ export class SocketNetwork implements Network {
     this.#sender = sender;
     routes.forEach((route, index) => {
       this.#routes.set(addressOf(index), route);
-      this.#names.set(route.server.name, addressOf(index));
+      this.#addressByName.set(route.server.name, addressOf(index));
     });
   }
 
   resolve(name: string): string | undefined {
-    return name === 'localhost' ? '127.0.0.1' : this.#names.get(name);
+    return name === 'localhost' ? '127.0.0.1' : this.#addressByName.get(name);
   }
 
   connect(peer: Peer, events: SocketEvents): ClientConnection {
     const localPort = ++this.#lastPort;
     const route = this.#routes.get(peer.address);
-    if (route?.server.ports.includes(peer.port) !== true) return refuse(this.#machine, { localPort, events });
+    if (route?.server.ports.includes(peer.port) !== true)
+      return refuseConnection(this.#machine, { localPort, events });
     return new SimulatedConnection(this.#machine, route, { localPort, peer, events, sender: this.#sender });
   }
 }
 
 /** Refuses a connection to an address where no server exists. No message crosses the network. */
-function refuse(
+function refuseConnection(
   machine: Machine,
   { localPort, events }: { localPort: number; events: SocketEvents },
 ): ClientConnection {
   let isClosed = false;
   machine.defer(() => {
-    if (!isClosed) events.failed('ECONNREFUSED');
+    if (!isClosed) events.onError('ECONNREFUSED');
   });
   const close = () => {
     isClosed = true;
@@ -92,34 +93,34 @@ class SimulatedConnection implements ClientConnection {
   #server: ServerConnection | undefined;
   #isAccepted = false;
   /** Whether the instance has closed its side. */
-  #isEnded = false;
+  #isClosedByServer = false;
   /** Whether the process has closed the connection. */
-  #isClosed = false;
+  #isClosedByClient = false;
 
   constructor(machine: Machine, route: Route, terms: ConnectionOptions) {
     this.localPort = terms.localPort;
     this.#machine = machine;
     this.#route = route;
     this.#options = terms;
-    this.#connection = route.link.open(() => this.#lose(), 0);
-    this.#connection.send({ way: 'to', text: () => 'connect', deliver: () => this.#accept() });
+    this.#connection = route.link.open(() => this.#onConnectionLost(), 0);
+    this.#connection.send({ direction: 'to', describe: () => 'connect', deliver: () => this.#accept() });
   }
 
   write(bytes: Buffer): void {
     const sender = this.#options.sender();
     this.#connection.send({
-      way: 'to',
-      text: () => readableRequest(bytes),
+      direction: 'to',
+      describe: () => formatRequests(bytes),
       deliver: () => this.#serve(sender, (server) => server.receive(bytes, 0, bytes.length)),
     });
   }
 
   end(): void {
     this.#connection.send({
-      way: 'to',
-      text: () => 'end',
+      direction: 'to',
+      describe: () => 'end',
       deliver: () => {
-        this.#server?.lost();
+        this.#server?.onDisconnect();
         this.#server = undefined;
         this.#endFromServer();
       },
@@ -127,14 +128,14 @@ class SimulatedConnection implements ClientConnection {
   }
 
   close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+    if (this.#isClosedByClient) return;
+    this.#isClosedByClient = true;
     if (!this.#connection.isOpen) return;
     const deliver = () => {
-      this.#server?.lost();
+      this.#server?.onDisconnect();
       this.#connection.close();
     };
-    this.#connection.send({ way: 'to', text: () => 'close', deliver });
+    this.#connection.send({ direction: 'to', describe: () => 'close', deliver });
   }
 
   #accept(): void {
@@ -146,9 +147,9 @@ class SimulatedConnection implements ClientConnection {
     this.#server = this.#openServer(core);
     const opened = () => {
       this.#isAccepted = true;
-      this.#notifyClient((events) => events.opened());
+      this.#notifyClient((events) => events.onOpen());
     };
-    this.#connection.send({ way: 'from', text: () => 'accepted', deliver: opened });
+    this.#connection.send({ direction: 'from', describe: () => 'accepted', deliver: opened });
   }
 
   #openServer(core: Core): ServerConnection {
@@ -158,33 +159,33 @@ class SimulatedConnection implements ClientConnection {
       laddr: `${peer.address}:${peer.port}`,
       send: (bytes) =>
         this.#connection.send({
-          way: 'from',
-          text: () => readableReply(bytes),
-          deliver: () => this.#notifyClient((events) => events.received(bytes)),
+          direction: 'from',
+          describe: () => formatReplies(bytes),
+          deliver: () => this.#notifyClient((events) => events.onData(bytes)),
         }),
       end: () => this.#endFromServer(),
     });
   }
 
   #endFromServer(): void {
-    if (this.#isEnded) return;
-    this.#isEnded = true;
+    if (this.#isClosedByServer) return;
+    this.#isClosedByServer = true;
     this.#connection.send({
-      way: 'from',
-      text: () => 'end',
-      deliver: () => this.#notifyClient((events) => events.ended()),
+      direction: 'from',
+      describe: () => 'end',
+      deliver: () => this.#notifyClient((events) => events.onEnd()),
     });
   }
 
   #serve(sender: Sender, work: (server: ServerConnection) => void): void {
     const server = this.#server;
-    if (server !== undefined) this.#route.server.actFor(sender, () => work(server));
+    if (server !== undefined) this.#route.server.runAsSender(sender, () => work(server));
   }
 
   /** Handles a connection that a fault or the instance has closed. */
-  #lose(): void {
+  #onConnectionLost(): void {
     this.#connection.afterArrival(() => {
-      this.#server?.lost();
+      this.#server?.onDisconnect();
       this.#server = undefined;
     });
     this.#sendReset();
@@ -195,7 +196,7 @@ class SimulatedConnection implements ClientConnection {
    * delays it. If a later `reset` fault on the link discards that message, it is sent again.
    */
   #sendReset(): void {
-    if (this.#isClosed || this.#machine.state === 'dead') return;
+    if (this.#isClosedByClient || this.#machine.state === 'dead') return;
     const carrier = this.#route.link.open(() => this.#sendReset(), 0);
     this.#fail(carrier, this.#isAccepted ? 'ECONNRESET' : 'ECONNREFUSED');
   }
@@ -203,12 +204,12 @@ class SimulatedConnection implements ClientConnection {
   #fail(carrier: Connection, fault: SocketFault): void {
     const deliver = () => {
       carrier.close();
-      this.#notifyClient((events) => events.failed(fault));
+      this.#notifyClient((events) => events.onError(fault));
     };
-    carrier.send({ way: 'from', text: () => 'reset', deliver });
+    carrier.send({ direction: 'from', describe: () => 'reset', deliver });
   }
 
   #notifyClient(act: (events: SocketEvents) => void): void {
-    if (!this.#isClosed) act(this.#options.events);
+    if (!this.#isClosedByClient) act(this.#options.events);
   }
 }

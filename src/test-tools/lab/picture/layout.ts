@@ -5,20 +5,20 @@
 import type { Lane, Mark, Scene } from './scene/mark.ts';
 
 /** The width of the whole run in horizontal layout units, regardless of its duration and the zoom level. */
-export const UNITS = 1000;
-export const GUTTER = 140;
+export const TIME_AXIS_UNITS = 1000;
+export const LEFT_GUTTER = 140;
 export const WIDTH = 880;
-export const RIGHT = 24;
+export const RIGHT_PADDING = 24;
 /** Space left of the text, and around a standalone picture. */
 export const MARGIN = 12;
 /** Space above the lanes, for the violation badges and the time axis. */
-export const TOP = 48;
-const BOTTOM = 10;
+export const TOP_PADDING = 48;
+const BOTTOM_PADDING = 10;
 /** Space above each group of lanes, for its heading. */
 export const GROUP_GAP = 22;
-const SKEW_HEIGHT = 16;
+const SKEW_GRAPH_HEIGHT = 16;
 
-const HEIGHTS: Readonly<Record<Lane['kind'], number>> = { client: 40, link: 15, instance: 26 };
+const LANE_HEIGHTS: Readonly<Record<Lane['kind'], number>> = { client: 40, link: 15, instance: 26 };
 
 /** A lane with its position. */
 export interface PlacedLane {
@@ -36,33 +36,36 @@ export interface Layout {
 }
 
 export function layOut(scene: Scene): Layout {
-  let top = TOP;
+  let top = TOP_PADDING;
   let last: Lane['kind'] | undefined;
   const lanes = scene.lanes.map((lane) => {
     if (last !== lane.kind) top += GROUP_GAP;
     last = lane.kind;
-    const bare = HEIGHTS[lane.kind];
-    const height = bare + (lane.skew.length > 0 ? SKEW_HEIGHT : 0);
+    const bare = LANE_HEIGHTS[lane.kind];
+    const height = bare + (lane.skew.length > 0 ? SKEW_GRAPH_HEIGHT : 0);
     const placed = { lane, top, height, skewTop: top + bare };
     top += height + 2;
     return placed;
   });
-  return { lanes, height: top + BOTTOM };
+  return { lanes, height: top + BOTTOM_PADDING };
 }
 
 /** Converts a time to a horizontal position in units, rounded to three decimal places. */
 export function timeToUnits(scene: Scene, us: number): number {
-  return Math.round((us / scene.untilUs) * UNITS * 1000) / 1000;
+  return Math.round((us / scene.untilUs) * TIME_AXIS_UNITS * 1000) / 1000;
 }
 
 /** Returns a bar's offset from the top of its lane, and its height, in pixels. */
-export function barOf(kind: Mark['kind'], lane: Lane['kind']): readonly [top: number, height: number] {
-  if (lane === 'link') return [3, HEIGHTS.link - 6];
-  if (lane === 'instance') return kind === 'key' ? [4, 18] : [1, HEIGHTS.instance - 2];
-  return CLIENT_BARS[kind] ?? [1, HEIGHTS.client - 2];
+export function barGeometryOf(
+  kind: Mark['kind'],
+  lane: Lane['kind'],
+): readonly [top: number, height: number] {
+  if (lane === 'link') return [3, LANE_HEIGHTS.link - 6];
+  if (lane === 'instance') return kind === 'key' ? [4, 18] : [1, LANE_HEIGHTS.instance - 2];
+  return CLIENT_BAR_GEOMETRY[kind] ?? [1, LANE_HEIGHTS.client - 2];
 }
 
-const CLIENT_BARS: Partial<Readonly<Record<Mark['kind'], readonly [number, number]>>> = {
+const CLIENT_BAR_GEOMETRY: Partial<Readonly<Record<Mark['kind'], readonly [number, number]>>> = {
   wait: [11, 6],
   claim: [5, 18],
   work: [18, 4],
@@ -70,7 +73,7 @@ const CLIENT_BARS: Partial<Readonly<Record<Mark['kind'], readonly [number, numbe
 };
 
 /** Chooses the times of the axis ticks: about ten at most, in steps of 1, 2 or 5 times a power of ten. */
-export function ticks(fromUs: number, untilUs: number): readonly number[] {
+export function chooseAxisTicks(fromUs: number, untilUs: number): readonly number[] {
   const rough = Math.max(1, (untilUs - fromUs) / 10);
   const power = 10 ** Math.floor(Math.log10(rough));
   const step = power * ([1, 2, 5, 10].find((factor) => factor * power >= rough) ?? 10);

@@ -13,14 +13,14 @@ import { PAGE_SCRIPT } from './page-script.ts';
 import { PAGE_STYLE } from './page-style.ts';
 import {
   type CheckedRun,
-  count,
+  formatCount,
   type ReportOptions,
   type RunSection,
-  runSection,
+  renderRunSection,
   scriptDataOf,
 } from './run-section.ts';
 import { buildScene } from './scene/scene.ts';
-import { DRAWING } from './style.ts';
+import { DRAWING_CSS } from './style.ts';
 
 /**
  * Renders one run as a self-contained HTML page, with its violations, a zoomable timeline and a list of events.
@@ -57,8 +57,8 @@ export function renderReport(runs: readonly CheckedRun[], options: ReportOptions
   const isOne = sections.length === 1;
   const title = isOne ? `${name}, seed ${first.scene.seed}` : name;
   const body = isOne
-    ? runSection(first, `<h1>${name}</h1>`, options)
-    : `<h1>${name}</h1>\n${contents(sections)}\n${sections.map((run, place) => runSection(run, `<h2>Run ${place + 1}</h2>`, options)).join('\n')}`;
+    ? renderRunSection(first, `<h1>${name}</h1>`, options)
+    : `<h1>${name}</h1>\n${renderTableOfContents(sections)}\n${sections.map((run, place) => renderRunSection(run, `<h2>Run ${place + 1}</h2>`, options)).join('\n')}`;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -68,7 +68,7 @@ export function renderReport(runs: readonly CheckedRun[], options: ReportOptions
 <title>${title}</title>
 <style>${THEME}
 ${PAGE_STYLE}
-${DRAWING}</style>
+${DRAWING_CSS}</style>
 </head>
 <body>
 <button id="theme" aria-label="Switch between the light and dark theme">◐</button>
@@ -102,7 +102,7 @@ function mostSevereOf({ judged }: CheckedRun): CheckedViolation | undefined {
 }
 
 /** Renders the table of contents, with one link for each violated guarantee in each run. */
-function contents(sections: readonly RunSection[]): string {
+function renderTableOfContents(sections: readonly RunSection[]): string {
   const lines = sections.flatMap(({ history, judged, suffix }, place) => {
     const promises = new Map<string, CheckedViolation[]>();
     for (const violation of judged.violations.toSorted(bySeverity)) {
@@ -117,7 +117,7 @@ function contents(sections: readonly RunSection[]): string {
       const first = found[0] as CheckedViolation;
       const { promise, verdict } = first;
       const cause = verdict === 'inside' ? 'a bug' : 'an assumption was broken first';
-      const more = found.length > 1 ? ` (and ${count(found.length - 1, 'similar violation')})` : '';
+      const more = found.length > 1 ? ` (and ${formatCount(found.length - 1, 'similar violation')})` : '';
       return `<li class="${verdict}"><a href="#run${suffix}"><strong>${promise}</strong> ${escapeMarkup(headlineOf(first, history.events))}</a> <small>Run ${place + 1}: ${cause}${more}</small></li>`;
     });
   return `<nav aria-label="Findings"><ol class="findings">${items.join('')}</ol></nav>`;

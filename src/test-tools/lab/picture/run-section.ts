@@ -7,10 +7,10 @@ import { formatSeconds } from '../story/duration.ts';
 import { type ReplayCommand, replayCommand } from '../story/replay-command.ts';
 import { tellStory } from '../story/story.ts';
 import { BADGE_SPACING } from './badge.ts';
-import { GUTTER, layOut, RIGHT, timeToUnits, UNITS, WIDTH } from './layout.ts';
+import { LEFT_GUTTER, layOut, RIGHT_PADDING, TIME_AXIS_UNITS, timeToUnits, WIDTH } from './layout.ts';
 import { legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
 import { type Band, describeBand, type Scene } from './scene/mark.ts';
-import { draw } from './timeline.ts';
+import { drawTimeline } from './timeline.ts';
 
 /** The number of violation badges to show at once. This many fit side by side on a phone. */
 const MAX_BADGES = 12;
@@ -47,17 +47,17 @@ export interface RunSection extends CheckedRun {
 }
 
 /** Renders the section as HTML. `heading` must already be escaped. */
-export function runSection(run: RunSection, heading: string, options: ReportOptions = {}): string {
+export function renderRunSection(run: RunSection, heading: string, options: ReportOptions = {}): string {
   const { history, judged, scene, suffix } = run;
   return `<section class="run" id="run${suffix}">
-${head(run, heading, options)}
-${violations(scene)}
-${figure(scene, suffix)}
-${story(history, judged)}
+${renderHeader(run, heading, options)}
+${renderViolations(scene)}
+${renderFigure(scene, suffix)}
+${renderEventList(history, judged)}
 </section>`;
 }
 
-function head(
+function renderHeader(
   { history: { header }, judged, scene }: RunSection,
   heading: string,
   options: ReportOptions,
@@ -68,8 +68,8 @@ function head(
     all === 0
       ? ['kept', 'No guarantee was violated']
       : inside > 0
-        ? ['inside', `Bug: ${count(inside, 'violation')} although all assumptions held`]
-        : ['outside', `${count(all, 'violation')}, but only after an assumption was broken`];
+        ? ['inside', `Bug: ${formatCount(inside, 'violation')} although all assumptions held`]
+        : ['outside', `${formatCount(all, 'violation')}, but only after an assumption was broken`];
   const { replayCommand: say = replayCommand } = options;
   const replay =
     scene.replay === ''
@@ -77,8 +77,8 @@ function head(
       : `<details class="replay"><summary>To reproduce this run</summary><code>${escapeMarkup(say(header.replay))}</code></details>`;
   const facts = [
     `seed ${scene.seed}`,
-    count(header.clients.length, 'client'),
-    count(header.instances.length, 'Redis server'),
+    formatCount(header.clients.length, 'client'),
+    formatCount(header.instances.length, 'Redis server'),
     `${formatSeconds(scene.untilUs)} of simulated time`,
   ];
   return `<header><div>${heading}<p>${facts.join(' · ')}</p></div>
@@ -86,16 +86,16 @@ function head(
 }
 
 /** Formats a count with its noun, such as `1 client` or `2 clients`. */
-export function count(number: number, noun: string): string {
+export function formatCount(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-function violations({ bands }: Scene): string {
+function renderViolations({ bands }: Scene): string {
   if (bands.length === 0) return '';
-  return `<div class="violations" role="group" aria-label="Violations"><ol>${bands.map(violation).join('')}</ol></div>`;
+  return `<div class="violations" role="group" aria-label="Violations"><ol>${bands.map(renderViolation).join('')}</ol></div>`;
 }
 
-function violation(band: Band, index: number): string {
+function renderViolation(band: Band, index: number): string {
   const why =
     band.verdict === 'inside'
       ? ''
@@ -103,11 +103,11 @@ function violation(band: Band, index: number): string {
   return `<li><button class="${band.verdict}" data-band="${index}"><b>${index + 1}</b><span><strong>${escapeMarkup(describeBand(band))}</strong><small>At ${formatSeconds(band.fromUs)} · guarantee: ${escapeMarkup(band.promise)}${why}</small></span></button></li>`;
 }
 
-function figure(scene: Scene, suffix: string): string {
+function renderFigure(scene: Scene, suffix: string): string {
   const { height } = layOut(scene);
   const left =
-    scene.leftOut > 0
-      ? `<p class="left">This run is too long to draw in full: ${scene.leftOut} events are missing.</p>`
+    scene.omittedMarkCount > 0
+      ? `<p class="left">This run is too long to draw in full: ${scene.omittedMarkCount} events are missing.</p>`
       : '';
   return `<figure>
 <div class="bar" role="toolbar" aria-label="View">
@@ -117,14 +117,14 @@ function figure(scene: Scene, suffix: string): string {
 <span class="keys">Drag to pan, <kbd>Shift</kbd> + scroll to zoom. Arrow keys select, <kbd>Enter</kbd> zooms in.</span>
 </div>
 <div class="scroll"><svg id="picture${suffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, network and Redis servers" aria-describedby="detail${suffix}">
-${draw(scene, { suffix, maxBadges: MAX_BADGES })}
+${drawTimeline(scene, { suffix, maxBadges: MAX_BADGES })}
 <rect id="cursor${suffix}" class="cursor" display="none" rx="3"/></svg></div>
 <p id="detail${suffix}" class="detail" role="status" aria-live="polite">Hover over or tap any bar or symbol to see what it means.</p>${left}
-${legend(scene)}
+${renderLegend(scene)}
 </figure>`;
 }
 
-function legend(scene: Scene): string {
+function renderLegend(scene: Scene): string {
   const items = legendOf(scene).map(
     ({ sample, text }) =>
       `<li><svg width="${SAMPLE_WIDTH}" height="${SAMPLE_HEIGHT}" aria-hidden="true">${sample}</svg>${escapeMarkup(text)}</li>`,
@@ -132,7 +132,7 @@ function legend(scene: Scene): string {
   return `<ul class="legend" aria-label="Legend">${items.join('')}</ul>`;
 }
 
-function story(history: History, verdict: Verdict): string {
+function renderEventList(history: History, verdict: Verdict): string {
   const lines = tellStory(history, verdict).map(
     ({ kind, atUs, text }) =>
       `<li class="${kind}"><time>${formatSeconds(atUs)}</time><span>${escapeMarkup(text)}</span></li>`,
@@ -161,9 +161,9 @@ export function scriptDataOf({ scene, suffix }: RunSection): unknown {
     ]),
     lanes: layOut(scene).lanes.map(({ top, height }) => [top, height]),
     untilUs: scene.untilUs,
-    gutter: GUTTER,
-    right: RIGHT,
-    units: UNITS,
+    gutter: LEFT_GUTTER,
+    right: RIGHT_PADDING,
+    units: TIME_AXIS_UNITS,
     base: WIDTH,
     maxBadges: MAX_BADGES,
     badgeSpacing: BADGE_SPACING,

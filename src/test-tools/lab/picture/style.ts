@@ -1,10 +1,13 @@
 /** The CSS for a picture's SVG elements. The HTML report's own CSS is in page-style.ts. */
-import { COLOURS } from '../../../base/markup/theme.ts';
+import { CLIENT_COLOUR_COUNT } from '../../../base/markup/theme.ts';
 
-const clients = Array.from({ length: COLOURS }, (_, number) => `.c${number}{--c:var(--c${number})}`).join('');
+const CLIENT_COLOUR_CSS = Array.from(
+  { length: CLIENT_COLOUR_COUNT },
+  (_, number) => `.c${number}{--c:var(--c${number})}`,
+).join('');
 
 /** The CSS of the elements. Strokes keep their width when zooming. */
-export const DRAWING = `${clients}
+export const DRAWING_CSS = `${CLIENT_COLOUR_CSS}
 svg{font:12px/1.3 system-ui,sans-serif;background:var(--bg)}
 svg text{fill:var(--fg)}
 .lane{fill:var(--alt)}.link.lane{fill:none}
@@ -36,7 +39,7 @@ svg text{fill:var(--fg)}
 .ahead{fill:var(--warn);font-size:10px}`;
 
 /** The extra CSS for a standalone picture. On a narrow screen, it hides details and enlarges the text. */
-export const SMALL_DRAWING = `.heading{font-size:14px;font-weight:600}.say{font-size:13px}.faults{fill:var(--dim)}.small{display:none}
+export const SMALL_SCREEN_CSS = `.heading{font-size:14px;font-weight:600}.say{font-size:13px}.faults{fill:var(--dim)}.small{display:none}
 @media(max-width:560px){
 .small{display:inline}.wide,.no,.in,.ahead,.link.name,.when:nth-of-type(even){display:none}
 .name{font-size:23px}.when{font-size:21px}.group{font-size:17px;letter-spacing:0}.overlap{font-size:24px}.clash{stroke-width:2}

@@ -8,16 +8,16 @@ import { THEME } from '../../../base/markup/theme.ts';
 import { layOut, MARGIN, WIDTH } from './layout.ts';
 import { type LegendEntry, legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
 import { describeBand, type Mark, type Scene } from './scene/mark.ts';
-import { DRAWING, SMALL_DRAWING } from './style.ts';
-import { draw, drawBadge } from './timeline.ts';
+import { DRAWING_CSS, SMALL_SCREEN_CSS } from './style.ts';
+import { drawBadge, drawTimeline } from './timeline.ts';
 
 /** The caption lists this many violations, and counts the rest. */
-const MAX_LISTED = 5;
-const MAX_FAULTS = 3;
+const MAX_LISTED_VIOLATIONS = 5;
+const MAX_LISTED_FAULTS = 3;
 const FAULT_KINDS: ReadonlySet<Mark['kind']> = new Set(['cut', 'delay', 'slow', 'pause', 'down', 'fault']);
 const LINE_HEIGHT = 22;
 /** The caption and legend for small screens are scaled up by this factor, to offset the browser shrinking the image. */
-const SMALL_SCALE = 2;
+const SMALL_SCREEN_SCALE = 2;
 /** The number of characters in a line of the caption, at normal size. */
 const LINE_LENGTH = 114;
 const LEGEND_COLUMNS = 3;
@@ -32,15 +32,15 @@ interface Block {
 /** Renders a run as an SVG image, for example for a README. */
 export function renderSvg(scene: Scene): string {
   const entries = legendOf(scene);
-  const briefEntries = entries.flatMap(({ brief, sample }) =>
-    brief === undefined ? [] : { text: brief, sample },
+  const briefEntries = entries.flatMap(({ shortText, sample }) =>
+    shortText === undefined ? [] : { text: shortText, sample },
   );
   const blocks = [
-    responsive(caption(scene), smallCaption(scene)),
-    { markup: draw(scene, { maxBadges: MAX_LISTED }), height: layOut(scene).height },
-    responsive(
-      legend(entries, LEGEND_COLUMNS, WIDTH),
-      legend(briefEntries, SMALL_LEGEND_COLUMNS, WIDTH / SMALL_SCALE),
+    combineResponsiveBlocks(renderCaption(scene), renderSmallCaption(scene)),
+    { markup: drawTimeline(scene, { maxBadges: MAX_LISTED_VIOLATIONS }), height: layOut(scene).height },
+    combineResponsiveBlocks(
+      renderLegend(entries, LEGEND_COLUMNS, WIDTH),
+      renderLegend(briefEntries, SMALL_LEGEND_COLUMNS, WIDTH / SMALL_SCREEN_SCALE),
     ),
   ];
   let height = MARGIN;
@@ -52,73 +52,74 @@ export function renderSvg(scene: Scene): string {
   height += MARGIN;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img">
 <title>${escapeMarkup(`${scene.title}, seed ${scene.seed}`)}</title>
-<desc>${escapeMarkup(summary(scene))}${scene.replay === '' ? '' : ` Replay token: ${escapeMarkup(scene.replay)}`}</desc>
-<style>${THEME}\n${DRAWING}\n${SMALL_DRAWING}</style>
+<desc>${escapeMarkup(worstHeadlineOf(scene))}${scene.replay === '' ? '' : ` Replay token: ${escapeMarkup(scene.replay)}`}</desc>
+<style>${THEME}\n${DRAWING_CSS}\n${SMALL_SCREEN_CSS}</style>
 ${body.join('\n')}
 </svg>
 `;
 }
 
-function responsive(wide: Block, small: Block): Block {
+function combineResponsiveBlocks(wide: Block, small: Block): Block {
   return {
-    markup: `<g class="wide">${wide.markup}</g><g class="small" transform="scale(${SMALL_SCALE})">${small.markup}</g>`,
-    height: Math.max(wide.height, small.height * SMALL_SCALE),
+    markup: `<g class="wide">${wide.markup}</g><g class="small" transform="scale(${SMALL_SCREEN_SCALE})">${small.markup}</g>`,
+    height: Math.max(wide.height, small.height * SMALL_SCREEN_SCALE),
   };
 }
 
-function summary({ bands: [worst] }: Scene): string {
+function worstHeadlineOf({ bands: [worst] }: Scene): string {
   return worst?.headline ?? 'No guarantee was violated.';
 }
 
 /** Describes the first faults that the lab injected, since they usually explain the violation. */
 function faultLines({ marks }: Scene): readonly string[] {
   const faults = marks.filter(({ kind }) => FAULT_KINDS.has(kind)).sort((a, b) => a.fromUs - b.fromUs);
-  const sentences = faults.slice(0, MAX_FAULTS).map((mark) => mark.text);
-  if (faults.length > MAX_FAULTS) sentences.push(`…and ${faults.length - MAX_FAULTS} more.`);
+  const sentences = faults.slice(0, MAX_LISTED_FAULTS).map((mark) => mark.text);
+  if (faults.length > MAX_LISTED_FAULTS) sentences.push(`…and ${faults.length - MAX_LISTED_FAULTS} more.`);
   return sentences.length === 0 ? [] : wrap(`Faults: ${sentences.join(' ')}`, LINE_LENGTH);
 }
 
-function caption(scene: Scene): Block {
+function renderCaption(scene: Scene): Block {
   const { title, seed, bands } = scene;
-  const rows = [text('heading', MARGIN, `A simulated run of ${title} (seed ${seed})`)];
-  rows.push(...faultLines(scene).map((line) => text('faults', MARGIN, line)));
+  const rows = [renderText('heading', MARGIN, `A simulated run of ${title} (seed ${seed})`)];
+  rows.push(...faultLines(scene).map((line) => renderText('faults', MARGIN, line)));
   const indent = MARGIN + SAMPLE_WIDTH + 2;
-  for (const [index, band] of bands.slice(0, MAX_LISTED).entries()) {
+  for (const [index, band] of bands.slice(0, MAX_LISTED_VIOLATIONS).entries()) {
     const { verdict } = band;
     const note = verdict === 'outside' ? ' An assumption was broken first.' : '';
     const badge = `<g class="no ${verdict}" transform="translate(${MARGIN + 9} -2)">${drawBadge(index)}</g>`;
     const lines = wrap(describeBand(band) + note, LINE_LENGTH);
-    rows.push(...lines.map((line, row) => (row === 0 ? badge : '') + text('say', indent, line)));
+    rows.push(...lines.map((line, row) => (row === 0 ? badge : '') + renderText('say', indent, line)));
   }
-  if (bands.length === 0) rows.push(text('say', MARGIN, 'No guarantee was violated.'));
-  if (bands.length > MAX_LISTED) rows.push(text('say', indent, `…and ${bands.length - MAX_LISTED} more.`));
-  return stack(rows, LINE_HEIGHT);
+  if (bands.length === 0) rows.push(renderText('say', MARGIN, 'No guarantee was violated.'));
+  if (bands.length > MAX_LISTED_VIOLATIONS)
+    rows.push(renderText('say', indent, `…and ${bands.length - MAX_LISTED_VIOLATIONS} more.`));
+  return stackRows(rows, LINE_HEIGHT);
 }
 
-function smallCaption(scene: Scene): Block {
-  const lines = wrap(`${scene.title}: ${summary(scene)}`, LINE_LENGTH / SMALL_SCALE - 9);
-  return stack(
-    lines.map((line) => text('heading', MARGIN / SMALL_SCALE, line)),
+function renderSmallCaption(scene: Scene): Block {
+  const lines = wrap(`${scene.title}: ${worstHeadlineOf(scene)}`, LINE_LENGTH / SMALL_SCREEN_SCALE - 9);
+  return stackRows(
+    lines.map((line) => renderText('heading', MARGIN / SMALL_SCREEN_SCALE, line)),
     LINE_HEIGHT - 2,
   );
 }
 
-function legend(entries: readonly LegendEntry[], columns: number, width: number): Block {
+function renderLegend(entries: readonly LegendEntry[], columns: number, width: number): Block {
   const rows: string[] = [];
   for (const [index, { sample, text: label }] of entries.entries()) {
     const row = Math.floor(index / columns);
     const x = Math.round(MARGIN + ((index % columns) * (width - MARGIN)) / columns);
     rows[row] =
-      `${rows[row] ?? ''}<g transform="translate(${x} 3)">${sample}</g>${text('note', x + SAMPLE_WIDTH + 8, label)}`;
+      `${rows[row] ?? ''}<g transform="translate(${x} 3)">${sample}</g>${renderText('note', x + SAMPLE_WIDTH + 8, label)}`;
   }
-  return stack(rows, SAMPLE_HEIGHT + 5);
+  return stackRows(rows, SAMPLE_HEIGHT + 5);
 }
 
-function text(className: string, x: number, content: string): string {
+function renderText(className: string, x: number, content: string): string {
   return `<text class="${className}" x="${x}" y="${SAMPLE_HEIGHT}">${escapeMarkup(content)}</text>`;
 }
 
-function stack(rows: readonly string[], rowHeight: number): Block {
+function stackRows(rows: readonly string[], rowHeight: number): Block {
   return {
     markup: rows
       .map((row, index) => `<g transform="translate(0 ${index * rowHeight})">${row}</g>`)

@@ -4,28 +4,28 @@
  */
 
 import { escapeMarkup } from '../../../base/markup/escape.ts';
-import { COLOURS } from '../../../base/markup/theme.ts';
+import { CLIENT_COLOUR_COUNT } from '../../../base/markup/theme.ts';
 import { formatDuration } from '../history/instant.ts';
 import { spreadOut } from './badge.ts';
 import {
-  barOf,
+  barGeometryOf,
+  chooseAxisTicks,
   GROUP_GAP,
-  GUTTER,
   type Layout,
+  LEFT_GUTTER,
   layOut,
   MARGIN,
   type PlacedLane,
-  RIGHT,
-  TOP,
-  ticks,
+  RIGHT_PADDING,
+  TIME_AXIS_UNITS,
+  TOP_PADDING,
   timeToUnits,
-  UNITS,
   WIDTH,
 } from './layout.ts';
 import type { Band, Lane, Mark, Scene, SkewPoint } from './scene/mark.ts';
 
 /** The width in pixels of one unit of the time axis, before zooming. */
-const SCALE = (WIDTH - GUTTER - RIGHT) / UNITS;
+const PIXELS_PER_UNIT = (WIDTH - LEFT_GUTTER - RIGHT_PADDING) / TIME_AXIS_UNITS;
 /** Only this many violations get a badge. The HTML report still lists all of them. */
 const MAX_NUMBERED_BADGES = 50;
 /** The approximate width of a character in a label, in pixels. */
@@ -41,7 +41,7 @@ export interface DrawOptions {
 }
 
 /** Returns the content of the `<svg>` element, without its style. */
-export function draw(scene: Scene, { suffix = '', maxBadges }: DrawOptions): string {
+export function drawTimeline(scene: Scene, { suffix = '', maxBadges }: DrawOptions): string {
   const layout = layOut(scene);
   const occurrences = scene.bands.flatMap((band) => [
     band,
@@ -50,10 +50,10 @@ export function draw(scene: Scene, { suffix = '', maxBadges }: DrawOptions): str
   return [
     `<g id="lanes${suffix}">${layout.lanes.map(drawLane).join('')}${drawHeadings(layout)}</g>`,
     `<g id="axis${suffix}">${drawAxis(scene, layout)}</g>`,
-    `<clipPath id="clip${suffix}"><rect x="${GUTTER}" y="0" width="${WIDTH - GUTTER - RIGHT}" height="${layout.height}"/></clipPath>`,
-    `<g clip-path="url(#clip${suffix})"><g id="plot${suffix}" transform="translate(${GUTTER} 0) scale(${SCALE} 1)">`,
+    `<clipPath id="clip${suffix}"><rect x="${LEFT_GUTTER}" y="0" width="${WIDTH - LEFT_GUTTER - RIGHT_PADDING}" height="${layout.height}"/></clipPath>`,
+    `<g clip-path="url(#clip${suffix})"><g id="plot${suffix}" transform="translate(${LEFT_GUTTER} 0) scale(${PIXELS_PER_UNIT} 1)">`,
     `<g class="bands">${occurrences.map((band) => drawBand(scene, layout, band)).join('')}</g>`,
-    ORDER.flatMap((kind) => scene.marks.filter((mark) => mark.kind === kind))
+    BAR_DRAW_ORDER.flatMap((kind) => scene.marks.filter((mark) => mark.kind === kind))
       .map((mark) => drawBar(scene, layout, mark))
       .join(''),
     drawMessages(scene, layout),
@@ -68,7 +68,7 @@ export function draw(scene: Scene, { suffix = '', maxBadges }: DrawOptions): str
 }
 
 /** The order in which bars are drawn: later ones cover earlier ones. */
-const ORDER: readonly Mark['kind'][] = [
+const BAR_DRAW_ORDER: readonly Mark['kind'][] = [
   'cut',
   'delay',
   'slow',
@@ -83,7 +83,7 @@ const ORDER: readonly Mark['kind'][] = [
 
 function drawLane({ lane, top, height, skewTop }: PlacedLane): string {
   const y = top + (skewTop - top) / 2 + 4;
-  const colour = lane.client < 0 ? '' : ` c${lane.client % COLOURS}`;
+  const colour = lane.client < 0 ? '' : ` c${lane.client % CLIENT_COLOUR_COUNT}`;
   const swatch =
     lane.kind === 'client'
       ? `<rect class="claim${colour}" x="${MARGIN - 8}" y="${top + 12}" width="4" height="${skewTop - top - 22}"/>`
@@ -94,7 +94,7 @@ function drawLane({ lane, top, height, skewTop }: PlacedLane): string {
       : '';
   return (
     `<rect class="lane ${lane.kind}" x="0" y="${top}" width="${WIDTH}" height="${height}"/>${swatch}` +
-    `<text class="name ${lane.kind}" x="${MARGIN}" y="${y}">${fullName(lane.name)}${escapeMarkup(shortenName(lane.name))}</text>${skew}`
+    `<text class="name ${lane.kind}" x="${MARGIN}" y="${y}">${drawNameTooltip(lane.name)}${escapeMarkup(shortenName(lane.name))}</text>${skew}`
   );
 }
 
@@ -111,24 +111,26 @@ function drawHeadings({ lanes }: Layout): string {
     .join('');
 }
 
-const LONGEST_NAME = 20;
+const MAX_NAME_LENGTH = 20;
 /** A long name is shortened in the middle, because similar names often differ only at the end. */
-const HALF_NAME = 8;
+const KEPT_CHARS_PER_SIDE = 8;
 
 function shortenName(name: string): string {
-  return name.length > LONGEST_NAME ? `${name.slice(0, HALF_NAME)}…${name.slice(-HALF_NAME)}` : name;
+  return name.length > MAX_NAME_LENGTH
+    ? `${name.slice(0, KEPT_CHARS_PER_SIDE)}…${name.slice(-KEPT_CHARS_PER_SIDE)}`
+    : name;
 }
 
 /** Returns a tooltip with the full name, if the name is shortened. */
-function fullName(name: string): string {
-  return name.length > LONGEST_NAME ? `<title>${escapeMarkup(name)}</title>` : '';
+function drawNameTooltip(name: string): string {
+  return name.length > MAX_NAME_LENGTH ? `<title>${escapeMarkup(name)}</title>` : '';
 }
 
 function drawAxis(scene: Scene, { height }: Layout): string {
-  return ticks(0, scene.untilUs)
+  return chooseAxisTicks(0, scene.untilUs)
     .map((us) => {
       const x = toPixels(timeToUnits(scene, us));
-      return `<line class="tick" x1="${x}" x2="${x}" y1="${TOP}" y2="${height}"/><text class="when" x="${x}" y="${TOP - 6}">${us / 1e6} s</text>`;
+      return `<line class="tick" x1="${x}" x2="${x}" y1="${TOP_PADDING}" y2="${height}"/><text class="when" x="${x}" y="${TOP_PADDING - 6}">${us / 1e6} s</text>`;
     })
     .join('');
 }
@@ -136,18 +138,21 @@ function drawAxis(scene: Scene, { height }: Layout): string {
 function drawBar(scene: Scene, layout: Layout, mark: Mark): string {
   const placed = layout.lanes[mark.lane];
   if (placed === undefined) return '';
-  const [top, height] = barOf(mark.kind, placed.lane.kind);
-  const colour = mark.client < 0 ? '' : ` c${mark.client % COLOURS}`;
-  return `<rect class="m ${mark.kind}${colour}" ${extent(scene, mark)} y="${placed.top + top}" height="${height}"/>`;
+  const [top, height] = barGeometryOf(mark.kind, placed.lane.kind);
+  const colour = mark.client < 0 ? '' : ` c${mark.client % CLIENT_COLOUR_COUNT}`;
+  return `<rect class="m ${mark.kind}${colour}" ${formatSpanAttributes(scene, mark)} y="${placed.top + top}" height="${height}"/>`;
 }
 
-function extent(scene: Scene, { fromUs, untilUs }: { fromUs: number; untilUs: number }): string {
+function formatSpanAttributes(
+  scene: Scene,
+  { fromUs, untilUs }: { fromUs: number; untilUs: number },
+): string {
   const x = timeToUnits(scene, fromUs);
   return `x="${x}" width="${round(timeToUnits(scene, untilUs) - x)}"`;
 }
 
 function drawBand(scene: Scene, { height }: Layout, band: Band): string {
-  return `<rect class="m band ${band.verdict}" ${extent(scene, band)} y="${TOP}" height="${height - TOP}"/>`;
+  return `<rect class="m band ${band.verdict}" ${formatSpanAttributes(scene, band)} y="${TOP_PADDING}" height="${height - TOP_PADDING}"/>`;
 }
 
 /**
@@ -160,7 +165,7 @@ function drawOverlapOutline(scene: Scene, { lanes }: Layout, band: Band): string
   return frames
     .map(
       ({ top, skewTop }) =>
-        `<rect class="m clash ${band.verdict}" ${extent(scene, band)} y="${top}" height="${skewTop - top + 2}"/>`,
+        `<rect class="m clash ${band.verdict}" ${formatSpanAttributes(scene, band)} y="${top}" height="${skewTop - top + 2}"/>`,
     )
     .join('');
 }
@@ -173,8 +178,8 @@ function drawOverlapLabel(scene: Scene): string {
   const words = band.promise === 'permits' ? 'too many holders' : 'two holders';
   // Keep the arrow above the overlap, and put the text on whichever side has more room.
   const [anchor, dx, label] =
-    x > UNITS / 2 ? ['end', '.4em', `${words} ▼`] : ['start', '-.4em', `▼ ${words}`];
-  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP + GROUP_GAP - 5}">${label}</text></g>`;
+    x > TIME_AXIS_UNITS / 2 ? ['end', '.4em', `${words} ▼`] : ['start', '-.4em', `▼ ${words}`];
+  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP_PADDING + GROUP_GAP - 5}">${label}</text></g>`;
 }
 
 /**
@@ -188,7 +193,7 @@ function drawMessages(scene: Scene, { lanes }: Layout): string {
     if (mark.kind !== 'message' || placed === undefined) continue;
     const [above, below] = [placed.top + 1, placed.top + placed.height - 1];
     const [y1, y2] = mark.way === 'to' ? [above, below] : [below, above];
-    const name = `msg c${mark.client % COLOURS}${mark.isLost ? ' lost' : ''}`;
+    const name = `msg c${mark.client % CLIENT_COLOUR_COUNT}${mark.isLost ? ' lost' : ''}`;
     const path = paths.get(`${mark.lane} ${name}`) ?? [];
     paths.set(`${mark.lane} ${name}`, path);
     const end = mark.isLost ? (y1 + y2) / 2 : y2;
@@ -206,7 +211,7 @@ function drawSkew(scene: Scene, { lane, skewTop }: PlacedLane): string {
   const points = lane.skew.map(
     ({ atUs, aheadUs }) => `${timeToUnits(scene, atUs)},${round(middle - (aheadUs / max) * 6)}`,
   );
-  return `<line class="zero" x1="0" x2="${UNITS}" y1="${middle}" y2="${middle}"/><polyline class="skew" points="${`0,${middle} ${points.join(' ')}`}"/>`;
+  return `<line class="zero" x1="0" x2="${TIME_AXIS_UNITS}" y1="${middle}" y2="${middle}"/><polyline class="skew" points="${`0,${middle} ${points.join(' ')}`}"/>`;
 }
 
 /**
@@ -216,11 +221,11 @@ function drawSkew(scene: Scene, { lane, skewTop }: PlacedLane): string {
 function drawLabel(scene: Scene, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.lane];
   if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
-  const [top, height] = barOf(mark.kind, placed?.lane.kind ?? 'client');
+  const [top, height] = barGeometryOf(mark.kind, placed?.lane.kind ?? 'client');
   const x = timeToUnits(scene, mark.fromUs);
   const room = round(timeToUnits(scene, mark.untilUs) - x);
   const { label } = mark;
-  const fits = room * SCALE > label.length * CHARACTER_WIDTH + 8;
+  const fits = room * PIXELS_PER_UNIT > label.length * CHARACTER_WIDTH + 8;
   const tone = ['claim', 'key', 'down'].includes(mark.kind) ? 'in' : 'in plain';
   const y = (placed?.top ?? 0) + top + Math.min(height, 18) / 2 + (mark.kind === 'claim' ? 2 : 4);
   return `<g data-x="${x}" data-w="${room}" data-n="${label.length}" transform="translate(${toPixels(x)} 0)"${fits ? '' : ' display="none"'}><text class="${tone}" x="5" y="${y}">${escapeMarkup(label)}</text></g>`;
@@ -275,7 +280,7 @@ function middleOf(scene: Scene, { fromUs, untilUs }: Band): number {
 }
 
 function toPixels(units: number): number {
-  return round(GUTTER + units * SCALE);
+  return round(LEFT_GUTTER + units * PIXELS_PER_UNIT);
 }
 
 function round(value: number): number {

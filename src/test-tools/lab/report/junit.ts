@@ -1,6 +1,6 @@
 /** Writes the results of a search as JUnit XML for CI. */
 import { escapeMarkup } from '../../../base/markup/escape.ts';
-import { failureSentence } from './matrix.ts';
+import { describeFailure } from './matrix.ts';
 import type { GuaranteeTally, LibraryTally } from './tally.ts';
 
 const US_PER_S = 1e6;
@@ -15,28 +15,28 @@ const US_PER_S = 1e6;
  * ```
  */
 export function reportJunit(tallies: readonly LibraryTally[]): string {
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="tidelock lab">\n${tallies.map(suite).join('')}</testsuites>\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="tidelock lab">\n${tallies.map(renderTestSuite).join('')}</testsuites>\n`;
 }
 
-function suite({ library, promises, simulatedUs }: LibraryTally): string {
+function renderTestSuite({ library, promises, simulatedUs }: LibraryTally): string {
   const failures = promises.filter(({ outcome }) => outcome === 'inside').length;
   const skipped = promises.filter(({ outcome }) => outcome === 'unpromised').length;
   const head = `name="${escapeMarkup(library)}" tests="${promises.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${(simulatedUs / US_PER_S).toFixed(3)}"`;
-  return `  <testsuite ${head}>\n${promises.map((promise) => testcase(library, promise)).join('')}  </testsuite>\n`;
+  return `  <testsuite ${head}>\n${promises.map((promise) => renderTestCase(library, promise)).join('')}  </testsuite>\n`;
 }
 
-function testcase(library: string, tally: GuaranteeTally): string {
+function renderTestCase(library: string, tally: GuaranteeTally): string {
   const head = `    <testcase classname="${escapeMarkup(library)}" name="${tally.promise}: ${escapeMarkup(tally.about)}"`;
-  const inner = testcaseBody(tally);
+  const inner = renderTestCaseBody(tally);
   return inner === '' ? `${head}/>\n` : `${head}>\n      ${inner}\n    </testcase>\n`;
 }
 
-function testcaseBody({ outcome, first, promise }: GuaranteeTally): string {
+function renderTestCaseBody({ outcome, first, promise }: GuaranteeTally): string {
   if (outcome === 'unpromised')
     return '<skipped message="This guarantee does not apply to this library or these runs"/>';
   if (first === undefined) return '';
   const replay = first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${first.replay}`;
-  const sentence = escapeMarkup(failureSentence(first));
+  const sentence = escapeMarkup(describeFailure(first));
   if (outcome === 'inside')
     return `<failure type="${promise}" message="${sentence}">${escapeMarkup(replay)}</failure>`;
   return `<system-out>${sentence} ${escapeMarkup(replay)}</system-out>`;

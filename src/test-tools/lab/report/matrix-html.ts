@@ -4,7 +4,7 @@
  */
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { THEME } from '../../../base/markup/theme.ts';
-import { type Cell, failureSentence, MATRIX_LEGEND, type MatrixRow, matrixOf } from './matrix.ts';
+import { type Cell, describeFailure, MATRIX_LEGEND, type MatrixRow, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
 const STYLE = `*{box-sizing:border-box}
@@ -52,7 +52,7 @@ ${STYLE}</style>
 <div class="wide"><table>
 <thead><tr><th scope="col">guarantee</th>${heads.join('')}</tr></thead>
 <tbody>
-${matrixOf(tallies).map(row).join('\n')}
+${matrixOf(tallies).map(renderRow).join('\n')}
 </tbody>
 </table></div>
 </body>
@@ -60,13 +60,13 @@ ${matrixOf(tallies).map(row).join('\n')}
 `;
 }
 
-function row({ promise, about, cells }: MatrixRow): string {
-  return `<tr><th scope="row">${promise}<small>${escapeMarkup(about)}</small></th>${cells.map(cell).join('')}</tr>`;
+function renderRow({ guarantee, description, cells }: MatrixRow): string {
+  return `<tr><th scope="row">${guarantee}<small>${escapeMarkup(description)}</small></th>${cells.map(renderCell).join('')}</tr>`;
 }
 
-function cell({ outcome, text, first }: Cell): string {
+function renderCell({ outcome, text, first }: Cell): string {
   if (first === undefined) return `<td class="${outcome}">${text}</td>`;
   const replay =
     first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${escapeMarkup(first.replay)}`;
-  return `<td class="${outcome}"><details><summary>${text}</summary><div>${escapeMarkup(failureSentence(first))}<code>${replay}</code></div></details></td>`;
+  return `<td class="${outcome}"><details><summary>${text}</summary><div>${escapeMarkup(describeFailure(first))}<code>${replay}</code></div></details></td>`;
 }

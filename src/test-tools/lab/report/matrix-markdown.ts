@@ -1,5 +1,5 @@
 /** Renders the table of guarantees and libraries as Markdown. */
-import { failureSentence, MATRIX_LEGEND, matrixOf } from './matrix.ts';
+import { describeFailure, MATRIX_LEGEND, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
 /**
@@ -10,22 +10,22 @@ export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
   const rows = matrixOf(tallies);
   const heads = tallies.map(({ library }) => escapeCell(library));
   const failures: string[] = [];
-  const lines = rows.map(({ promise, cells }) => {
+  const lines = rows.map(({ guarantee, cells }) => {
     const shown = cells.map(({ text, outcome, first }, index) => {
       if (first === undefined) return text;
       failures.push(
-        `${failures.length + 1}. **${heads[index]}, ${promise}**, seed ${first.seed}: ${escapeCell(failureSentence(first))}${first.replay === '' ? '' : `\n   \`tidelock lab replay ${first.replay}\``}`,
+        `${failures.length + 1}. **${heads[index]}, ${guarantee}**, seed ${first.seed}: ${escapeCell(describeFailure(first))}${first.replay === '' ? '' : `\n   \`tidelock lab replay ${first.replay}\``}`,
       );
       return `${outcome === 'inside' ? `**${text}**` : text} [${failures.length}]`;
     });
-    return line([promise, ...shown]);
+    return renderRow([guarantee, ...shown]);
   });
   return [
-    line(['guarantee', ...heads]),
-    line(['---', ...heads.map(() => '---')]),
+    renderRow(['guarantee', ...heads]),
+    renderRow(['---', ...heads.map(() => '---')]),
     ...lines,
-    line(['runs', ...tallies.map(({ runs }) => String(runs))]),
-    line(['acquisitions', ...tallies.map(({ acquisitions }) => String(acquisitions))]),
+    renderRow(['runs', ...tallies.map(({ runs }) => String(runs))]),
+    renderRow(['acquisitions', ...tallies.map(({ acquisitions }) => String(acquisitions))]),
     '',
     MATRIX_LEGEND,
     ...(failures.length > 0 ? ['', ...failures] : []),
@@ -33,7 +33,7 @@ export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
   ].join('\n');
 }
 
-function line(cells: readonly string[]): string {
+function renderRow(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 

@@ -1,6 +1,6 @@
 /** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
 import { describeAssumptions, type GuaranteeName } from '../check/guarantee/violation.ts';
-import { spellOutNames } from '../story/name.ts';
+import { replaceIdsWithNames } from '../story/name.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
 /** Explains the words in the cells. */
@@ -17,8 +17,8 @@ export interface Cell {
 
 /** One guarantee, with a cell for each library. */
 export interface MatrixRow {
-  readonly promise: GuaranteeName;
-  readonly about: string;
+  readonly guarantee: GuaranteeName;
+  readonly description: string;
   readonly cells: readonly Cell[];
 }
 
@@ -27,10 +27,10 @@ export function matrixOf(tallies: readonly LibraryTally[]): readonly MatrixRow[]
   const known = new Map(
     tallies.flatMap(({ promises }) => promises.map(({ promise, about }) => [promise, about] as const)),
   );
-  return [...known].map(([promise, about]) => ({
-    promise,
-    about,
-    cells: tallies.map((tally) => cellOf(tally, promise)),
+  return [...known].map(([guarantee, description]) => ({
+    guarantee,
+    description,
+    cells: tallies.map((tally) => cellOf(tally, guarantee)),
   }));
 }
 
@@ -49,8 +49,8 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
 }
 
 /** Describes a violation for the report. If a broken assumption excuses it, the description names that assumption. */
-export function failureSentence({ sentence, verdict, broken }: Failure): string {
-  const what = spellOutNames(sentence);
+export function describeFailure({ sentence, verdict, broken }: Failure): string {
+  const what = replaceIdsWithNames(sentence);
   return verdict === 'inside'
     ? what
     : `${what} An assumption was broken first (${describeAssumptions(broken)}).`;

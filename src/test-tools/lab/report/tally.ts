@@ -57,10 +57,10 @@ export interface LibraryTally {
 }
 
 /** The outcomes, from best to worst. */
-const ORDER: readonly Outcome[] = ['unpromised', 'kept', 'undecided', 'outside', 'inside'];
+const OUTCOMES_BEST_TO_WORST: readonly Outcome[] = ['unpromised', 'kept', 'undecided', 'outside', 'inside'];
 
 export function isWorse(one: Outcome, than: Outcome): boolean {
-  return ORDER.indexOf(one) > ORDER.indexOf(than);
+  return OUTCOMES_BEST_TO_WORST.indexOf(one) > OUTCOMES_BEST_TO_WORST.indexOf(than);
 }
 
 /**
@@ -76,7 +76,7 @@ export function isWorse(one: Outcome, than: Outcome): boolean {
 export class Tally {
   readonly #library: string;
   readonly #guarantees = new Map<GuaranteeName, GuaranteeTally>();
-  #runs = 0;
+  #runCount = 0;
   #acquisitions = 0;
   #simulatedUs = 0;
 
@@ -86,7 +86,7 @@ export class Tally {
 
   /** Adds one run and its verdict. */
   add(history: History, verdict: Verdict): void {
-    this.#runs++;
+    this.#runCount++;
     for (const { kind } of history.events) if (kind === 'acquire') this.#acquisitions++;
     this.#simulatedUs += history.events.at(-1)?.at ?? 0;
     for (const result of verdict.promises) this.#addGuarantee(history, result);
@@ -96,7 +96,7 @@ export class Tally {
   get sum(): LibraryTally {
     return {
       library: this.#library,
-      runs: this.#runs,
+      runs: this.#runCount,
       acquisitions: this.#acquisitions,
       simulatedUs: this.#simulatedUs,
       promises: [...this.#guarantees.values()],

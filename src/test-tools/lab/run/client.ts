@@ -11,23 +11,29 @@ import type { DriftingClock } from '../world/drifting-clock.ts';
 import type { Machine } from '../world/machine.ts';
 import type { SeededRandom } from '../world/random.ts';
 import type { FencedStore } from './fenced-store.ts';
-import { Holding } from './holding.ts';
+import { CriticalSection } from './holding.ts';
 import type { CompletePlan } from './plan.ts';
-import { asLeader, asScheduled, NotGranted, type Ticket, type Using } from './service.ts';
+import {
+  NotGranted,
+  type TransferTicket,
+  type UsingFunction,
+  wrapElectAsUsing,
+  wrapRunOnceAsUsing,
+} from './service.ts';
 
-export interface ClientTools {
+export interface ClientContext {
   readonly recorder: Recorder;
   readonly workload: CompletePlan['workload'];
   /** How many clients may hold a resource at once. */
   readonly permits: number;
   /** The fraction of requests that ask for a read lock. */
-  readonly readers: number;
+  readonly readLockFraction: number;
   /** Whether the library supports one lock for several resources. */
   readonly joins: boolean;
   readonly store: FencedStore;
   /** The tickets of all transfers so far, which every client can see. */
-  readonly tickets: Ticket[];
-  readonly nextOp: () => number;
+  readonly transferTickets: TransferTicket[];
+  readonly nextCallNumber: () => number;
   /** Starts the library in a process. */
   readonly start: (machine: Machine, sender: () => Sender) => LockLibrary;
 }
@@ -39,16 +45,16 @@ interface PendingAcquire {
   /** Whether the client has cancelled the call. */
   readonly isAborted: () => boolean;
   /** Call this once `acquire` has settled. It cancels the timer that would otherwise abort the call. */
-  readonly settle: () => void;
+  readonly cancelAbortTimer: () => void;
 }
 
 const US_PER_MS = 1000;
 /**
  * The maximum time that a client works when it deliberately continues past its lock's expiry, as a multiple of the TTL.
  */
-const OVERRUN_TTLS = 2;
+const MAX_OVERRUN_TTLS = 2;
 /** The fraction of `using` callbacks that may run longer than the TTL, to exercise automatic renewal. */
-const LONG_CALLBACK_SHARE = 0.5;
+const LONG_CALLBACK_FRACTION = 0.5;
 /** How many times per TTL a `using` callback checks the lock's current deadline. */
 const CHECKS_PER_TTL = 4;
 /** How many levels of nested causes are searched for the callback's own error. */
@@ -58,20 +64,20 @@ const MAX_ERROR_LENGTH = 300;
 
 export class Client {
   readonly name: string;
-  readonly #tools: ClientTools;
+  readonly #context: ClientContext;
   readonly #random: SeededRandom;
   #machine: Machine;
   #library: LockLibrary | undefined;
   /** The number of remaining rounds for each caller. */
   readonly #roundsLeft: number[];
-  #op = 0;
+  #currentCallNumber = 0;
   #isKilledForGood = false;
 
-  constructor(machine: Machine, random: SeededRandom, tools: ClientTools) {
+  constructor(machine: Machine, random: SeededRandom, tools: ClientContext) {
     this.name = machine.name;
     this.#machine = machine;
     this.#random = random;
-    this.#tools = tools;
+    this.#context = tools;
     const { callers, rounds } = tools.workload;
     this.#roundsLeft = Array.from({ length: callers }, () => rounds);
   }
@@ -87,14 +93,14 @@ export class Client {
   /** Schedules an event on the client's simulated machine that starts the lock library and its callers. */
   start(): void {
     const machine = this.#machine;
-    machine.after(1, () => {
-      const library = this.#tools.start(machine, () => ({
+    machine.scheduleAfter(1, () => {
+      const library = this.#context.start(machine, () => ({
         client: this.name,
-        op: this.#roundsLeft.length > 1 ? undefined : this.#op,
+        op: this.#roundsLeft.length > 1 ? undefined : this.#currentCallNumber,
       }));
       this.#library = library;
       if (library.holder === undefined) this.#roundsLeft.length = 1;
-      for (const caller of this.#roundsLeft.keys()) void this.#work(machine, library, caller);
+      for (const caller of this.#roundsLeft.keys()) void this.#runCaller(machine, library, caller);
     });
   }
 
@@ -116,25 +122,25 @@ export class Client {
 
   /** Schedules an event on the client's simulated machine that closes the lock library. */
   close(): void {
-    this.#machine.after(1, () => void this.#library?.close?.());
+    this.#machine.scheduleAfter(1, () => void this.#library?.close?.());
   }
 
-  async #work(machine: Machine, library: LockLibrary, caller: number): Promise<void> {
-    const { workload } = this.#tools;
+  async #runCaller(machine: Machine, library: LockLibrary, caller: number): Promise<void> {
+    const { workload } = this.#context;
     for (let left = this.#roundsLeft[caller] ?? 0; left > 0; left--) {
-      await this.#sleep(machine, this.#random.unit() * workload.thinkMs);
-      await this.#round(machine, library);
+      await this.#sleep(machine, this.#random.nextFloat() * workload.thinkMs);
+      await this.#runRound(machine, library);
       this.#roundsLeft[caller] = left - 1;
     }
   }
 
-  #round(machine: Machine, library: LockLibrary): Promise<void> {
+  #runRound(machine: Machine, library: LockLibrary): Promise<void> {
     const { runOnce, elect } = library;
     if (runOnce !== undefined && this.#rollBehaviour('schedules'))
-      return this.#runUsing(machine, library, asScheduled(runOnce.bind(library)), 'job');
+      return this.#runUsing(machine, library, wrapRunOnceAsUsing(runOnce.bind(library)), 'job');
     if (elect !== undefined && this.#rollBehaviour('leads'))
-      return this.#runUsing(machine, library, asLeader(elect.bind(library), machine), 'leader');
-    const uses = this.#random.happens(this.#tools.workload.uses);
+      return this.#runUsing(machine, library, wrapElectAsUsing(elect.bind(library), machine), 'leader');
+    const uses = this.#random.chance(this.#context.workload.uses);
     return uses && library.using !== undefined
       ? this.#runUsing(machine, library, library.using.bind(library))
       : this.#acquireAndRelease(machine, library);
@@ -142,8 +148,8 @@ export class Client {
 
   /** Decides whether this round has a habit. One that is turned off uses no random number, so old seeds keep their runs. */
   #rollBehaviour(habit: 'schedules' | 'leads' | 'transfers' | 'nests'): boolean {
-    const share = this.#tools.workload[habit];
-    return share > 0 && this.#random.happens(share);
+    const share = this.#context.workload[habit];
+    return share > 0 && this.#random.chance(share);
   }
 
   /**
@@ -152,37 +158,37 @@ export class Client {
    * deadlocks.
    */
   async #acquireAndRelease(machine: Machine, library: LockLibrary, below?: number): Promise<void> {
-    const { workload } = this.#tools;
+    const { workload } = this.#context;
     const random = this.#random;
     const adopt =
       below === undefined && this.#rollBehaviour('transfers') ? library.adopt?.bind(library) : undefined;
-    const ticket = adopt && this.#tools.tickets.at(-1);
+    const ticket = adopt && this.#context.transferTickets.at(-1);
     const pending = this.#beginAcquire(machine, below, ticket?.request);
     let held: unknown;
-    let holding: Holding;
+    let holding: CriticalSection;
     try {
       held = await (adopt && ticket ? adopt(ticket.text, pending.request) : library.acquire(pending.request));
       const token = library.token?.(held);
-      holding = this.#begin(pending, token, this.#untilUs(library.remainingMs(held)));
-      if (ticket) this.#write({ kind: 'adopted', lock: pending.op, ticket: ticket.name });
+      holding = this.#enterCriticalSection(pending, token, this.#toDeadlineUs(library.remainingMs(held)));
+      if (ticket) this.#recordEvent({ kind: 'adopted', lock: pending.op, ticket: ticket.lockName });
       const holder = this.#roundsLeft.length > 1 ? library.holder?.(held) : undefined;
-      if (holder !== undefined) this.#tools.recorder.nameOwner(holder, `${this.name}/${pending.op}`);
-      this.#listen(library, holding, library.signal?.(held));
+      if (holder !== undefined) this.#context.recorder.setOwner(holder, `${this.name}/${pending.op}`);
+      this.#watchLossSignal(library, holding, library.signal?.(held));
     } catch (error) {
-      this.#fail(pending.op, pending.isAborted() || library.isRefusal(error), error);
+      this.#recordFailure(pending.op, pending.isAborted() || library.isRefusal(error), error);
       return;
     } finally {
-      pending.settle();
+      pending.cancelAbortTimer();
     }
-    const workMs = this.#workMs(workload.overruns);
-    const extendsIt = random.happens(workload.extends);
-    const abandons = random.happens(workload.abandons);
-    const twice = random.happens(workload.releasesTwice);
+    const workMs = this.#pickWorkMs(workload.overruns);
+    const extendsIt = random.chance(workload.extends);
+    const abandons = random.chance(workload.abandons);
+    const twice = random.chance(workload.releasesTwice);
     await this.#sleep(machine, workMs / 2);
     const own = resourceNumber(pending.request);
     if (below === undefined && own > 1 && this.#rollBehaviour('nests'))
       await this.#acquireAndRelease(machine, library, own);
-    if (!holding.isOver && holding.ask(library.remainingMs(held) > 0)) holding.work();
+    if (!holding.hasEnded && holding.recordHeldQuery(library.remainingMs(held) > 0)) holding.writeResources();
     if (extendsIt) held = await this.#extend(library, holding, held);
     await this.#sleep(machine, workMs / 2);
     holding.leave();
@@ -197,49 +203,53 @@ export class Client {
   async #runUsing(
     machine: Machine,
     library: LockLibrary,
-    hold: Using,
+    hold: UsingFunction,
     role?: 'job' | 'leader',
   ): Promise<void> {
     const pending = this.#beginAcquire(machine, undefined, role && { resource: resourceName(1) });
-    const workMs = this.#workMs(LONG_CALLBACK_SHARE);
-    let holding: Holding | undefined;
+    const workMs = this.#pickWorkMs(LONG_CALLBACK_FRACTION);
+    let holding: CriticalSection | undefined;
     let release: number | undefined;
     let own: Error | undefined;
-    const end = (mine: Holding) => {
+    const end = (mine: CriticalSection) => {
       mine.leave();
       release ??= this.#beginRelease(mine);
       return release;
     };
     try {
       await hold(pending.request, async (scope) => {
-        pending.settle();
-        const mine = this.#begin(pending, scope.token, this.#untilUs(scope.remainingMs));
+        pending.cancelAbortTimer();
+        const mine = this.#enterCriticalSection(pending, scope.token, this.#toDeadlineUs(scope.remainingMs));
         holding = mine;
         if (role === 'job')
-          this.#write({ kind: 'ran', lock: mine.lock, periodUs: pending.request.ttlMs * US_PER_MS });
-        this.#listen(library, mine, scope.signal);
-        await this.#workFor(machine, scope, { holding: mine, ms: workMs / 2 });
-        if (this.#stillHolds(mine, scope)) mine.work();
-        await this.#workFor(machine, scope, { holding: mine, ms: workMs / 2 });
+          this.#recordEvent({
+            kind: 'ran',
+            lock: mine.acquireCallNumber,
+            periodUs: pending.request.ttlMs * US_PER_MS,
+          });
+        this.#watchLossSignal(library, mine, scope.signal);
+        await this.#workFor(machine, scope, { section: mine, ms: workMs / 2 });
+        if (this.#stillHolds(mine, scope)) mine.writeResources();
+        await this.#workFor(machine, scope, { section: mine, ms: workMs / 2 });
         if (mine.wasNotified) own = new Error('the work was interrupted');
         end(mine);
         if (own !== undefined) throw own;
       });
-      if (holding !== undefined) this.#write({ kind: 'settled', op: end(holding) });
+      if (holding !== undefined) this.#recordEvent({ kind: 'settled', op: end(holding) });
     } catch (error) {
       if (holding === undefined)
-        this.#fail(
+        this.#recordFailure(
           pending.op,
           pending.isAborted() || error instanceof NotGranted || library.isRefusal(error),
           error,
         );
-      else this.#fail(end(holding), false, error);
+      else this.#recordFailure(end(holding), false, error);
       if (own !== undefined && !containsError(error, own)) {
         const text = `the callback threw "${own.message}", but the caller got ${firstLine(error)}`;
-        this.#write({ kind: 'lost-error', text });
+        this.#recordEvent({ kind: 'lost-error', text });
       }
     } finally {
-      pending.settle();
+      pending.cancelAbortTimer();
     }
   }
 
@@ -247,8 +257,8 @@ export class Client {
    * Works for `ms`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
    * renewed the lock.
    */
-  async #workFor(machine: Machine, scope: UsingScope, { holding, ms }: WorkSpan): Promise<void> {
-    const checkEveryMs = this.#tools.workload.ttlMs / CHECKS_PER_TTL;
+  async #workFor(machine: Machine, scope: UsingScope, { section, ms }: WorkSpan): Promise<void> {
+    const checkEveryMs = this.#context.workload.ttlMs / CHECKS_PER_TTL;
     let leftMs = ms;
     while (leftMs > 0) {
       const { remainingMs = Number.POSITIVE_INFINITY } = scope;
@@ -258,14 +268,17 @@ export class Client {
       );
       await this.#sleepUntilAborted(machine, sleepMs, scope.signal);
       leftMs -= sleepMs;
-      if (leftMs > 0 && !this.#stillHolds(holding, scope)) return;
+      if (leftMs > 0 && !this.#stillHolds(section, scope)) return;
     }
   }
 
-  #stillHolds(holding: Holding, { signal, remainingMs }: UsingScope): boolean {
+  #stillHolds(holding: CriticalSection, { signal, remainingMs }: UsingScope): boolean {
     return (
-      !holding.isOver &&
-      holding.ask(remainingMs === undefined ? !signal.aborted : remainingMs > 0, this.#untilUs(remainingMs))
+      !holding.hasEnded &&
+      holding.recordHeldQuery(
+        remainingMs === undefined ? !signal.aborted : remainingMs > 0,
+        this.#toDeadlineUs(remainingMs),
+      )
     );
   }
 
@@ -273,91 +286,96 @@ export class Client {
    * Returns a random time for the client to work while it holds the lock.
    * @param overruns the probability of picking the time from a longer range, which extends past the TTL
    */
-  #workMs(overruns: number): number {
-    const { ttlMs, workMs } = this.#tools.workload;
-    return this.#random.unit() * (this.#random.happens(overruns) ? OVERRUN_TTLS * ttlMs : workMs);
+  #pickWorkMs(overruns: number): number {
+    const { ttlMs, workMs } = this.#context.workload;
+    return this.#random.nextFloat() * (this.#random.chance(overruns) ? MAX_OVERRUN_TTLS * ttlMs : workMs);
   }
 
   /** @param given the resources to request, instead of random ones */
   #beginAcquire(
     machine: Machine,
-    below = this.#tools.workload.resources + 1,
-    given?: Ticket['request'],
+    below = this.#context.workload.resources + 1,
+    given?: TransferTicket['request'],
   ): PendingAcquire {
-    const { workload, permits, readers, nextOp } = this.#tools;
+    const { workload, permits, readLockFraction, nextCallNumber } = this.#context;
     const { ttlMs, waitMs } = workload;
-    const number = this.#random.whole(1, below - 1);
+    const number = this.#random.nextInt(1, below - 1);
     const resource = given?.resource ?? resourceName(number);
-    const aborts = this.#random.happens(workload.aborts);
-    const abortMs = this.#random.unit() * waitMs;
-    const op = nextOp();
-    this.#op = op;
-    const isReader = readers > 0 && given === undefined && this.#random.happens(readers);
+    const aborts = this.#random.chance(workload.aborts);
+    const abortMs = this.#random.nextFloat() * waitMs;
+    const op = nextCallNumber();
+    this.#currentCallNumber = op;
+    const isReader = readLockFraction > 0 && given === undefined && this.#random.chance(readLockFraction);
     const mode = isReader ? 'shared' : 'exclusive';
     const several = given === undefined ? this.#pickResourcePair(number, below) : given.resources;
     const asked = { resource, ...(several !== undefined && { resources: several }) };
-    this.#write({ kind: 'acquire', op, ...asked, ttlUs: ttlMs * US_PER_MS, mode, limit: permits });
+    this.#recordEvent({ kind: 'acquire', op, ...asked, ttlUs: ttlMs * US_PER_MS, mode, limit: permits });
     const request = { ...asked, ttlMs, waitMs, shared: isReader };
-    if (!aborts) return { op, request, isAborted: () => false, settle: () => {} };
+    if (!aborts) return { op, request, isAborted: () => false, cancelAbortTimer: () => {} };
     const controller = new AbortController();
     const timer = machine.setTimer(() => this.#abort(controller, op), abortMs);
     return {
       op,
       request: { ...request, signal: controller.signal },
       isAborted: () => controller.signal.aborted,
-      settle: () => timer.cancel(),
+      cancelAbortTimer: () => timer.cancel(),
     };
   }
 
   /** Randomly decides whether to lock this resource together with the next, and if so returns both names. */
   #pickResourcePair(number: number, below: number): readonly string[] | undefined {
-    const { workload, joins } = this.#tools;
+    const { workload, joins } = this.#context;
     if (!joins || workload.joins === 0 || number + 1 >= below) return undefined;
-    return this.#random.happens(workload.joins)
-      ? [resourceName(number), resourceName(number + 1)]
-      : undefined;
+    return this.#random.chance(workload.joins) ? [resourceName(number), resourceName(number + 1)] : undefined;
   }
 
   #abort(controller: AbortController, op: number): void {
-    this.#write({ kind: 'abort', op });
+    this.#recordEvent({ kind: 'abort', op });
     controller.abort(new Error('the client gave up'));
   }
 
   /** Records that the lock was granted, and enters the critical section. */
-  #begin({ op, request }: PendingAcquire, token: number | undefined, untilUs: number | undefined): Holding {
-    this.#grant(op, untilUs, token);
+  #enterCriticalSection(
+    { op, request }: PendingAcquire,
+    token: number | undefined,
+    untilUs: number | undefined,
+  ): CriticalSection {
+    this.#recordGrant(op, untilUs, token);
     const { resource, resources = [resource], shared } = request;
-    const facts = { lock: op, resources, token, isReader: shared === true };
-    return new Holding(facts, { write: (event) => this.#write(event), store: this.#tools.store });
+    const facts = { acquireCallNumber: op, resources, token, isReader: shared === true };
+    return new CriticalSection(facts, {
+      write: (event) => this.#recordEvent(event),
+      store: this.#context.store,
+    });
   }
 
-  #grant(op: number, untilUs: number | undefined, token?: number): void {
-    const granted: Granted = { kind: 'granted', op };
+  #recordGrant(op: number, untilUs: number | undefined, token?: number): void {
+    const granted: GrantedEventDraft = { kind: 'granted', op };
     if (untilUs !== undefined) granted.untilUs = untilUs;
     if (token !== undefined) granted.token = token;
-    this.#write(granted);
+    this.#recordEvent(granted);
   }
 
-  #listen(library: LockLibrary, holding: Holding, signal: AbortSignal | undefined): void {
-    holding.obey(signal, (reason) => library.causeOf?.(reason) ?? 'lost');
+  #watchLossSignal(library: LockLibrary, holding: CriticalSection, signal: AbortSignal | undefined): void {
+    holding.stopOnAbort(signal, (reason) => library.causeOf?.(reason) ?? 'lost');
   }
 
   /**
    * Tries to extend the lock. Resolves to the library's new lock object, or to the old one if the lock wasn't extended.
    */
-  async #extend(library: LockLibrary, holding: Holding, before: unknown): Promise<unknown> {
-    if (library.extend === undefined || holding.isOver) return before;
-    const { ttlMs: wholeMs } = this.#tools.workload;
-    const ttlMs = this.#random.happens(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
-    const op = this.#tools.nextOp();
-    this.#write({ kind: 'extend', op, lock: holding.lock, ttlUs: ttlMs * US_PER_MS });
+  async #extend(library: LockLibrary, holding: CriticalSection, before: unknown): Promise<unknown> {
+    if (library.extend === undefined || holding.hasEnded) return before;
+    const { ttlMs: wholeMs } = this.#context.workload;
+    const ttlMs = this.#random.chance(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
+    const op = this.#context.nextCallNumber();
+    this.#recordEvent({ kind: 'extend', op, lock: holding.acquireCallNumber, ttlUs: ttlMs * US_PER_MS });
     let held = before;
     try {
       held = await library.extend(before, ttlMs);
-      if (held !== before) this.#listen(library, holding, library.signal?.(held));
-      this.#grant(op, this.#untilUs(library.remainingMs(held)));
+      if (held !== before) this.#watchLossSignal(library, holding, library.signal?.(held));
+      this.#recordGrant(op, this.#toDeadlineUs(library.remainingMs(held)));
     } catch (error) {
-      this.#fail(op, library.isRefusal(error), error);
+      this.#recordFailure(op, library.isRefusal(error), error);
     }
     return held;
   }
@@ -365,7 +383,7 @@ export class Client {
   /** @param transferred the lock's request, if it is to be transferred instead. The client stops holding it either way */
   async #release(
     library: LockLibrary,
-    holding: Holding,
+    holding: CriticalSection,
     held: unknown,
     transferred?: AcquireRequest,
   ): Promise<void> {
@@ -375,37 +393,44 @@ export class Client {
       else {
         const text = await library.transfer?.(held).catch(() => void library.release(held));
         if (text !== undefined)
-          this.#tools.tickets.push({ text, name: `${this.name}/${holding.lock}`, request: transferred });
+          this.#context.transferTickets.push({
+            text,
+            lockName: `${this.name}/${holding.acquireCallNumber}`,
+            request: transferred,
+          });
       }
-      this.#write({ kind: 'settled', op });
+      this.#recordEvent({ kind: 'settled', op });
     } catch (error) {
-      this.#fail(op, library.isRefusal(error), error);
+      this.#recordFailure(op, library.isRefusal(error), error);
     }
   }
 
-  #beginRelease(holding: Holding): number {
-    const op = this.#tools.nextOp();
+  #beginRelease(holding: CriticalSection): number {
+    const op = this.#context.nextCallNumber();
     holding.end();
-    this.#write({ kind: 'release', op, lock: holding.lock });
+    this.#recordEvent({ kind: 'release', op, lock: holding.acquireCallNumber });
     return op;
   }
 
-  #fail(op: number, isRefusal: boolean, error: unknown): void {
-    this.#write({ kind: isRefusal ? 'refused' : 'failed', op, error: firstLine(error) });
+  #recordFailure(op: number, isRefusal: boolean, error: unknown): void {
+    this.#recordEvent({ kind: isRefusal ? 'refused' : 'failed', op, error: firstLine(error) });
   }
 
   /**
    * Converts a lock's remaining time into a deadline in simulated time, using whichever of the machine's two clocks
    * gets there first. Returns undefined if the lock has no deadline.
    */
-  #untilUs(remainingMs = Number.POSITIVE_INFINITY): number | undefined {
+  #toDeadlineUs(remainingMs = Number.POSITIVE_INFINITY): number | undefined {
     if (remainingMs === Number.POSITIVE_INFINITY) return undefined;
     const { wall, monotonic } = this.#machine;
-    return Math.min(this.#endUs(wall, remainingMs), this.#endUs(monotonic, remainingMs));
+    return Math.min(
+      this.#deadlineOnClockUs(wall, remainingMs),
+      this.#deadlineOnClockUs(monotonic, remainingMs),
+    );
   }
 
-  #endUs(clock: DriftingClock, remainingMs: number): number {
-    const { nowUs } = this.#tools.recorder;
+  #deadlineOnClockUs(clock: DriftingClock, remainingMs: number): number {
+    const { nowUs } = this.#context.recorder;
     const endUs = clock.readAt(nowUs) + Math.floor(remainingMs * US_PER_MS);
     return clock.timeOfReading(endUs, nowUs) ?? Number.MAX_SAFE_INTEGER;
   }
@@ -428,13 +453,13 @@ export class Client {
     });
   }
 
-  #write(newEvent: NewClientEvent): void {
-    this.#tools.recorder.writeOf(this.name, newEvent);
+  #recordEvent(newEvent: NewClientEvent): void {
+    this.#context.recorder.writeForClient(this.name, newEvent);
   }
 }
 
 /** A `granted` event under construction. Fields that the library doesn't provide are left out. */
-interface Granted {
+interface GrantedEventDraft {
   readonly kind: 'granted';
   readonly op: number;
   untilUs?: number;
@@ -443,7 +468,7 @@ interface Granted {
 
 /** A period of work while holding a lock. */
 interface WorkSpan {
-  readonly holding: Holding;
+  readonly section: CriticalSection;
   readonly ms: number;
 }
 

@@ -26,7 +26,7 @@ type FaultStarter<Kind extends FaultKind> = (
 const US_PER_MS = 1000;
 const PPM = 1_000_000;
 
-const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
+const FAULT_STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
   pause: ({ node, forMs }, targets) =>
     stopMachine(
       { node, forMs, kind: 'pause' },
@@ -46,16 +46,16 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
     if (killed === undefined || killed.machine.state === 'dead') return undefined;
     recorder.write({ kind: 'kill', client: node });
     killed.kill();
-    for (const link of links(node)) link.cut();
+    for (const link of links(node)) link.resetSilently();
     return () => {
-      const machine = killed.machine.successor();
+      const machine = killed.machine.createSuccessor();
       for (const link of links(node)) link.rebind(machine);
       recorder.write({ kind: 'restart', client: node });
       killed.restart(machine);
     };
   },
   'clock-step': ({ node, byMs }, targets) => {
-    machineOf(node, targets)?.stepWall(byMs * US_PER_MS);
+    machineOf(node, targets)?.stepWallClock(byMs * US_PER_MS);
     targets.recorder.write({ kind: 'clock-step', node, byUs: byMs * US_PER_MS });
     return undefined;
   },
@@ -92,14 +92,15 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
     if (crashed?.engine === undefined) return undefined;
     const takenUs = timeline.nowUs - agoMs * US_PER_MS;
     crashed.crash();
-    return () => crashed.back({ takenUs, losesShare });
+    return () => crashed.back({ takenUs, missingKeyFraction: losesShare });
   },
   'slow-start': ({ node, agoMs }, { server, timeline }) => {
     const crashed = server(node);
     if (crashed?.engine === undefined) return undefined;
     const { nowUs } = timeline;
     crashed.crash();
-    return () => crashed.back({ takenUs: nowUs - agoMs * US_PER_MS, losesShare: 0, loadingSinceUs: nowUs });
+    return () =>
+      crashed.back({ takenUs: nowUs - agoMs * US_PER_MS, missingKeyFraction: 0, loadingSinceUs: nowUs });
   },
   failback: ({ node, lagMs }, { server }) => {
     server(node)?.failback(lagMs * US_PER_MS);
@@ -110,11 +111,11 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
     return undefined;
   },
   partition: ({ client, instance, way }, targets) =>
-    onLinks(targets.links(client, instance), (link) => link.block(way)),
+    startLinkFault(targets.links(client, instance), (link) => link.block(way)),
   slow: ({ client, instance, byMs }, targets) =>
-    onLinks(targets.links(client, instance), (link) => link.slow(byMs * US_PER_MS)),
+    startLinkFault(targets.links(client, instance), (link) => link.slow(byMs * US_PER_MS)),
   loss: ({ client, instance, share }, targets) =>
-    onLinks(targets.links(client, instance), (link) => link.lose(share)),
+    startLinkFault(targets.links(client, instance), (link) => link.setLossRate(share)),
   reset: ({ client, instance }, targets) => {
     for (const link of targets.links(client, instance)) link.reset();
     return undefined;
@@ -130,25 +131,25 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
 };
 
 /** A handle on the scheduled faults of a run. */
-export interface PlannedFaults {
+export interface ScheduledFaults {
   readonly areHealed: boolean;
   /** Ends all active faults, and cancels those that haven't started. */
   heal(): void;
 }
 
 /** Schedules the beginning and the end of every fault. */
-export function planFaults(faults: readonly Fault[], targets: FaultTargets): PlannedFaults {
+export function scheduleFaults(faults: readonly Fault[], targets: FaultTargets): ScheduledFaults {
   const open = new Set<() => void>();
   let isHealed = false;
   for (const fault of faults)
-    targets.timeline.planExternal(fault.atMs * US_PER_MS, () => {
+    targets.timeline.scheduleExternal(fault.atMs * US_PER_MS, () => {
       if (isHealed) return;
-      const start = STARTERS[fault.kind] as FaultStarter<FaultKind>;
+      const start = FAULT_STARTERS[fault.kind] as FaultStarter<FaultKind>;
       const end = start(fault as never, targets);
       if (end === undefined) return;
       open.add(end);
       const forMs = 'forMs' in fault ? fault.forMs : 0;
-      targets.timeline.planExternal(targets.timeline.nowUs + forMs * US_PER_MS, () => {
+      targets.timeline.scheduleExternal(targets.timeline.nowUs + forMs * US_PER_MS, () => {
         if (open.delete(end)) end();
       });
     });
@@ -183,7 +184,7 @@ function stopMachine(
   };
 }
 
-function onLinks(links: readonly Link[], begin: (link: Link) => void): () => void {
+function startLinkFault(links: readonly Link[], begin: (link: Link) => void): () => void {
   for (const link of links) begin(link);
   return () => {
     for (const link of links) link.heal();

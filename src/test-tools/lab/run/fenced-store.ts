@@ -3,28 +3,28 @@
  * for each resource, and rejects writes with a smaller one. Writes without a token are always accepted.
  */
 export class FencedStore {
-  readonly #largest = new Map<string, number>();
+  readonly #maxTokenByResource = new Map<string, number>();
   readonly #values = new Map<string, number>();
-  #written = 0;
+  #writeCount = 0;
 
   /** Reads a resource. This also registers the fencing token, so that earlier holders can no longer write. */
   enter(resource: string, token: number | undefined): number {
-    this.#admits(resource, token);
+    this.#acceptToken(resource, token);
     return this.#values.get(resource) ?? 0;
   }
 
   /** Writes a unique value; returns it, and whether it was accepted. */
   write(resource: string, token: number | undefined): { readonly value: number; readonly accepted: boolean } {
-    const value = ++this.#written;
-    const accepted = this.#admits(resource, token);
+    const value = ++this.#writeCount;
+    const accepted = this.#acceptToken(resource, token);
     if (accepted) this.#values.set(resource, value);
     return { value, accepted };
   }
 
-  #admits(resource: string, token: number | undefined): boolean {
+  #acceptToken(resource: string, token: number | undefined): boolean {
     if (token === undefined) return true;
-    if (token < (this.#largest.get(resource) ?? 0)) return false;
-    this.#largest.set(resource, token);
+    if (token < (this.#maxTokenByResource.get(resource) ?? 0)) return false;
+    this.#maxTokenByResource.set(resource, token);
     return true;
   }
 }

@@ -6,9 +6,9 @@ import type { HoldEvent } from '../history/event.ts';
 import type { FencedStore } from './fenced-store.ts';
 
 /** The properties of a newly acquired lock. */
-export interface HoldingFacts {
+export interface AcquiredLockInfo {
   /** The number of the call that acquired the lock. */
-  readonly lock: number;
+  readonly acquireCallNumber: number;
   readonly resources: readonly string[];
   readonly token: number | undefined;
   /** Whether this is a read lock, under which the client never writes. */
@@ -16,39 +16,39 @@ export interface HoldingFacts {
 }
 
 /** The event recorder and the protected resources. */
-export interface HoldingTools {
-  readonly write: (event: OwnEvent) => void;
+export interface CriticalSectionContext {
+  readonly write: (event: NewHoldEvent) => void;
   readonly store: FencedStore;
 }
 
-type Own<Event> = Event extends unknown ? Omit<Event, 'at' | 'client'> : never;
+type WithoutTimeAndClient<Event> = Event extends unknown ? Omit<Event, 'at' | 'client'> : never;
 /** An event without its time and client, which are added later. */
-export type OwnEvent = Own<HoldEvent>;
+export type NewHoldEvent = WithoutTimeAndClient<HoldEvent>;
 
-export class Holding {
-  readonly lock: number;
-  readonly #facts: HoldingFacts;
-  readonly #tools: HoldingTools;
+export class CriticalSection {
+  readonly acquireCallNumber: number;
+  readonly #lockInfo: AcquiredLockInfo;
+  readonly #context: CriticalSectionContext;
   /** The value of each protected resource when the work began. */
-  readonly #read: readonly number[];
-  #isOver = false;
+  readonly #initialValues: readonly number[];
+  #hasEnded = false;
   #isInside = true;
   #wasNotified = false;
 
   /** Enters the critical section. */
-  constructor(facts: HoldingFacts, tools: HoldingTools) {
-    this.lock = facts.lock;
-    this.#facts = facts;
-    this.#tools = tools;
-    tools.write({ kind: 'enter', lock: this.lock });
-    this.#read = facts.isReader
+  constructor(facts: AcquiredLockInfo, tools: CriticalSectionContext) {
+    this.acquireCallNumber = facts.acquireCallNumber;
+    this.#lockInfo = facts;
+    this.#context = tools;
+    tools.write({ kind: 'enter', lock: this.acquireCallNumber });
+    this.#initialValues = facts.isReader
       ? []
       : facts.resources.map((resource) => tools.store.enter(resource, facts.token));
   }
 
   /** Whether the lock was released, or reported as lost. */
-  get isOver(): boolean {
-    return this.#isOver;
+  get hasEnded(): boolean {
+    return this.#hasEnded;
   }
 
   /** Whether the library reported the lock as lost before it was released. */
@@ -57,13 +57,16 @@ export class Holding {
   }
 
   /** Stops the work when the library's signal aborts. */
-  obey(signal: AbortSignal | undefined, causeOf: (reason: unknown) => 'deadline' | 'lost' | 'failed'): void {
+  stopOnAbort(
+    signal: AbortSignal | undefined,
+    causeOf: (reason: unknown) => 'deadline' | 'lost' | 'failed',
+  ): void {
     if (signal === undefined) return;
     const tell = () => {
-      if (this.#isOver) return;
-      this.#isOver = true;
+      if (this.#hasEnded) return;
+      this.#hasEnded = true;
       this.#wasNotified = true;
-      this.#tools.write({ kind: 'told', lock: this.lock, cause: causeOf(signal.reason) });
+      this.#context.write({ kind: 'told', lock: this.acquireCallNumber, cause: causeOf(signal.reason) });
       this.leave();
     };
     if (signal.aborted) tell();
@@ -74,20 +77,20 @@ export class Holding {
    * Records the library's answer to whether the lock is still held.
    * @param untilUs the lock's deadline, if known
    */
-  ask(held: boolean, untilUs?: number): boolean {
-    const { lock } = this;
+  recordHeldQuery(held: boolean, untilUs?: number): boolean {
+    const { acquireCallNumber: lock } = this;
     const isKnown = held && untilUs !== undefined;
-    this.#tools.write(isKnown ? { kind: 'asked', lock, held, untilUs } : { kind: 'asked', lock, held });
+    this.#context.write(isKnown ? { kind: 'asked', lock, held, untilUs } : { kind: 'asked', lock, held });
     return held;
   }
 
   /** Writes to each protected resource. Does nothing under a read lock. */
-  work(): void {
-    const { lock, resources, token } = this.#facts;
-    for (const [place, read] of this.#read.entries()) {
+  writeResources(): void {
+    const { acquireCallNumber: lock, resources, token } = this.#lockInfo;
+    for (const [place, read] of this.#initialValues.entries()) {
       const resource = resources[place] as string;
-      const { value, accepted } = this.#tools.store.write(resource, token);
-      this.#tools.write(
+      const { value, accepted } = this.#context.store.write(resource, token);
+      this.#context.write(
         token === undefined
           ? { kind: 'write', lock, resource, read, value, accepted }
           : { kind: 'write', lock, resource, read, value, accepted, token },
@@ -98,11 +101,11 @@ export class Holding {
   leave(): void {
     if (!this.#isInside) return;
     this.#isInside = false;
-    this.#tools.write({ kind: 'leave', lock: this.lock });
+    this.#context.write({ kind: 'leave', lock: this.acquireCallNumber });
   }
 
   /** Marks the lock as released. Later notifications from the library are ignored. */
   end(): void {
-    this.#isOver = true;
+    this.#hasEnded = true;
   }
 }

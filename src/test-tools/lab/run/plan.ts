@@ -3,7 +3,7 @@
  * encoded in replay tokens.
  */
 import { checkOptions } from '../../../base/option-name.ts';
-import type { AssumptionChanges, Assumptions, Promises } from '../history/event.ts';
+import type { AssumptionChanges, Assumptions, GuaranteeLimits } from '../history/event.ts';
 import { TOPOLOGIES, type Topology } from '../instance/deployment.ts';
 import type { LinkQuality } from '../network/link.ts';
 
@@ -72,7 +72,7 @@ export type Fault =
 export type FaultKind = Fault['kind'];
 
 /** A behaviour that a simulated client shows in some of its rounds. */
-export type Habit =
+export type ClientBehaviour =
   | 'extends'
   /** The client keeps working after the lock's TTL has passed. */
   | 'overruns'
@@ -94,7 +94,7 @@ export type Habit =
   /** The client transfers its lock, or adopts the latest ticket, if the library can. Tickets are delivered repeatedly. */
   | 'transfers';
 
-export const HABITS: readonly Habit[] = [
+export const CLIENT_BEHAVIOURS: readonly ClientBehaviour[] = [
   'extends',
   'overruns',
   'releasesTwice',
@@ -109,18 +109,18 @@ export const HABITS: readonly Habit[] = [
 ];
 
 /** Client behaviours added after version 0.1. Older plans omit them, which turns them off. */
-export type OptionalHabit = 'joins' | 'nests' | 'schedules' | 'leads' | 'transfers';
+export type OptionalBehaviour = 'joins' | 'nests' | 'schedules' | 'leads' | 'transfers';
 
 /**
  * The behaviour of the simulated clients. In each round, a client sleeps, acquires a lock, works, and releases the
  * lock.
  *
- * The properties that are named after a {@link Habit}, such as `extends`, each give the fraction of rounds, from 0 to 1,
+ * The properties that are named after a {@link ClientBehaviour}, such as `extends`, each give the fraction of rounds, from 0 to 1,
  * that have that habit.
  */
 export interface Workload
-  extends Readonly<Record<Exclude<Habit, OptionalHabit>, number>>,
-    Partial<Readonly<Record<OptionalHabit, number>>> {
+  extends Readonly<Record<Exclude<ClientBehaviour, OptionalBehaviour>, number>>,
+    Partial<Readonly<Record<OptionalBehaviour, number>>> {
   /** The number of distinct resources that the clients lock. */
   readonly resources: number;
   /**
@@ -185,7 +185,7 @@ export interface Plan {
   /** The assumptions that the library may rely on. */
   readonly assumptions: Assumptions;
   /** The limits for the library's guarantees. */
-  readonly promises: Pick<Promises, 'settleUs' | 'progressUs' | 'orphanUs' | 'bypass' | 'failovers'>;
+  readonly promises: Pick<GuaranteeLimits, 'settleUs' | 'progressUs' | 'orphanUs' | 'bypass' | 'failovers'>;
 }
 
 /** A {@link Plan} whose workload has all its optional fields filled in. */
@@ -232,7 +232,7 @@ const DEFAULT_WORKLOAD: CompletePlan['workload'] = {
 };
 
 /** The default assumptions of a plan: only those of the original Redlock algorithm. */
-const ASSUMPTIONS: Assumptions = {
+const DEFAULT_ASSUMPTIONS: Assumptions = {
   clockRateBound: 0.005,
   clockStepUs: 0,
   amnesia: 0,
@@ -248,7 +248,7 @@ const DEFAULT_GUARANTEES: Plan['promises'] = {
   orphanUs: 2_000_000,
 };
 
-const PARTS: readonly (keyof PlanChanges)[] = [
+const PLAN_OPTION_NAMES: readonly (keyof PlanChanges)[] = [
   'instances',
   'topology',
   'clients',
@@ -276,11 +276,11 @@ const PARTS: readonly (keyof PlanChanges)[] = [
  */
 export function planOf(changes: PlanChanges = {}): CompletePlan {
   const { workload, assumptions, guarantees, promises, topology = 'single', ...rest } = changes;
-  checkOptions(changes, PARTS, { what: 'a plan' });
-  checkOptions(workload, Object.keys(DEFAULT_WORKLOAD), { what: 'workload' });
+  checkOptions(changes, PLAN_OPTION_NAMES, { ownerName: 'a plan' });
+  checkOptions(workload, Object.keys(DEFAULT_WORKLOAD), { ownerName: 'workload' });
   const limits = [...Object.keys(DEFAULT_GUARANTEES), 'bypass', 'failovers'];
-  checkOptions(guarantees, limits, { what: 'guarantees' });
-  checkOptions(promises, limits, { what: 'promises' });
+  checkOptions(guarantees, limits, { ownerName: 'guarantees' });
+  checkOptions(promises, limits, { ownerName: 'promises' });
   return {
     instances: 3,
     clients: 3,
@@ -292,7 +292,7 @@ export function planOf(changes: PlanChanges = {}): CompletePlan {
     ...rest,
     topology,
     workload: { ...DEFAULT_WORKLOAD, ...workload },
-    assumptions: overrideAssumptions(ASSUMPTIONS, assumptions, 'assumptions'),
+    assumptions: overrideAssumptions(DEFAULT_ASSUMPTIONS, assumptions, 'assumptions'),
     promises: {
       ...DEFAULT_GUARANTEES,
       ...(topology !== 'single' && { failovers: 1 }),
@@ -311,7 +311,7 @@ export function overrideAssumptions(
   changes: AssumptionChanges | undefined,
   option: string,
 ): Assumptions {
-  checkOptions(changes, ['dataLoss', ...Object.keys(defaults)], { what: option });
+  checkOptions(changes, ['dataLoss', ...Object.keys(defaults)], { ownerName: option });
   const { dataLoss, ...rest } = changes ?? {};
   return { ...defaults, ...rest, ...(dataLoss !== undefined && { amnesia: dataLoss }) };
 }

@@ -17,59 +17,63 @@ import type { Timeline } from '../world/timeline.ts';
 import type {} from './plan.ts';
 
 /** The parts of the run that a simulated process needs. */
-export interface ProcessTools {
+export interface ProcessContext {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
   readonly routes: readonly Route[];
   readonly topology: Topology;
   /** Returns the client and call that the process is currently acting for. */
   readonly sender: () => Sender;
-  readonly compiled: CompiledFiles;
+  readonly compiledFiles: CompiledFiles;
   /** The directory from which packages are resolved. */
   readonly directory: string;
 }
 
 /** The modules of one process. `require` resolves specifiers as a file in the project's directory would. */
-export interface Modules {
+export interface ProcessModules {
   readonly graph: ModuleGraph;
   readonly require: (name: string) => unknown;
 }
 
-export function openModules(machine: Machine, tools: ProcessTools): Modules {
-  const { timeline, recorder, routes, sender, compiled } = tools;
+export function createProcessModules(machine: Machine, tools: ProcessContext): ProcessModules {
+  const { timeline, recorder, routes, sender, compiledFiles: compiled } = tools;
   const network = new SocketNetwork(machine, routes, sender);
-  const bound = new BusyLoopGuard(timeline, (error) => timeline.blame(error));
+  const bound = new BusyLoopGuard(timeline, (error) => timeline.reportUncaughtError(error));
   const monitor = {
-    asked: () => bound.count(),
+    onClockReadOrTick: () => bound.countCall(),
     // A lock's random value is generated during the `acquire` call but may be sent much later, so record its owner now.
     onRandomValue: (text: string) => void recorder.ownerOf(text, sender()),
-    aside: <Result>(act: () => Result) => timeline.aside(act),
+    runUnmonitored: <Result>(act: () => Result) => timeline.runWithoutOwner(act),
   };
   const graph = new ModuleGraph(machine, { compiled, network, monitor });
-  const from = fileIn(tools);
+  const from = virtualEntryPath(tools);
   return { graph, require: (name) => graph.require(name, from) };
 }
 
 /** Creates one real client for each instance. */
-export function openSockets({ graph }: Modules, client: ClientName, tools: ProcessTools): OpenClients {
+export function openRealClients(
+  { graph }: ProcessModules,
+  client: ClientName,
+  tools: ProcessContext,
+): OpenClients {
   const { routes, topology } = tools;
   const hosts = routes.map((_, place) => addressOf(place));
-  return openClients(client, graph, { hosts, topology, from: fileIn(tools) });
+  return openClients(client, graph, { hosts, topology, from: virtualEntryPath(tools) });
 }
 
-function fileIn({ directory }: ProcessTools): string {
+function virtualEntryPath({ directory }: ProcessContext): string {
   return join(directory, 'process.js');
 }
 
 /** Wraps real clients in the Instance interface, for tidelock's own locks. */
-export function instancesOf({ clients }: OpenClients, tools: ProcessTools): readonly Instance[] {
+export function wrapAsInstances({ clients }: OpenClients, tools: ProcessContext): readonly Instance[] {
   return clients.map((client, place) => {
     const name = tools.routes[place]?.server.name ?? '';
-    return recordingOwners({ ...toInstance(client as LockClient, name), name }, tools);
+    return withOwnerRecording({ ...toInstance(client as LockClient, name), name }, tools);
   });
 }
 
-function recordingOwners(instance: Instance, { recorder, sender }: ProcessTools): Instance {
+function withOwnerRecording(instance: Instance, { recorder, sender }: ProcessContext): Instance {
   return {
     ...instance,
     evaluate: (script, keys, args, signal) => {

@@ -16,18 +16,18 @@ import { Link } from '../network/link.ts';
 import type { ClientName } from '../network/redis-client.ts';
 import { addressOf } from '../network/socket-network.ts';
 import { BusyLoop } from '../world/busy-loop.ts';
-import { clocksOf, Machine } from '../world/machine.ts';
+import { createClocks, Machine } from '../world/machine.ts';
 import { SeededRandom } from '../world/random.ts';
 import { watchForRealTime } from '../world/real-time-watch.ts';
 import { checkRuntime } from '../world/runtime.ts';
-import { isTimeLimit } from '../world/time-limit.ts';
-import { type ThrownKind, Timeline } from '../world/timeline.ts';
-import { type DriveOptions, drive } from '../world/turn.ts';
+import { isTimeoutError } from '../world/time-limit.ts';
+import { Timeline, type UncaughtErrorKind } from '../world/timeline.ts';
+import { type RunTimelineOptions, runTimeline } from '../world/turn.ts';
 import { Client } from './client.ts';
-import { planFaults } from './fault.ts';
+import { scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
-import type { Ticket } from './service.ts';
+import type { TransferTicket } from './service.ts';
 import { startLibrary } from './start-library.ts';
 
 /** Options for {@link run}. */
@@ -60,9 +60,9 @@ export interface RunRequest {
    * Runs at the `socket` level, with real Redis clients on simulated sockets. Without this option, the run uses the
    * faster `port` level.
    */
-  readonly sockets?: SocketLevel;
+  readonly sockets?: SocketLevelOptions;
   /** Controls how the library under test is loaded. It only applies to runs that don't set `sockets`. */
-  readonly packages?: Packages;
+  readonly packages?: PackageOptions;
   /**
    * How long the library may block the event loop, in real milliseconds, before the lab kills its simulated process.
    *
@@ -72,7 +72,7 @@ export interface RunRequest {
 }
 
 /** Controls how simulated processes load packages. */
-export interface Packages {
+export interface PackageOptions {
   /** A cache of compiled files. Pass the same `Map` to several runs to compile each file only once. */
   readonly compiled?: CompiledFiles;
   /**
@@ -90,17 +90,17 @@ export interface Packages {
 }
 
 /** Reads the `directory` option under either of its names. */
-export function directoryOf({ directory, folder }: Packages): string {
+export function directoryOf({ directory, folder }: PackageOptions): string {
   return directory ?? folder ?? process.cwd();
 }
 
 /** Options for a run at the `socket` level. */
-export interface SocketLevel extends Packages {
+export interface SocketLevelOptions extends PackageOptions {
   /** The package from which the real clients are created. */
   readonly client: ClientName;
 }
 
-const OPTIONS = optionNames<RunRequest>({
+const OPTION_NAMES = optionNames<RunRequest>({
   seed: true,
   plan: true,
   adapter: true,
@@ -115,19 +115,19 @@ const OPTIONS = optionNames<RunRequest>({
 const US_PER_MS = 1000;
 /** The Unix time at which runs start. Each machine's wall clock adds its own offset. */
 const EPOCH_MS = 1_700_000_000_000;
-const UPTIME_US = 3_600_000_000;
+const MIN_UPTIME_US = 3_600_000_000;
 /**
  * Slack per round when estimating how long the clients need, so that the fault phase doesn't end before they finish.
  */
 const SLACK_PER_ROUND_MS = 1_000;
 /** How long pending operations get to finish after the libraries are closed. */
-const CLOSING_US = 1_000_000;
+const CLOSE_GRACE_PERIOD_US = 1_000_000;
 /**
  * An event handler that runs longer than this in real time is assumed to be an infinite loop, even on a busy machine.
  */
-const LIMIT_MS = 15_000;
+const HANDLER_TIMEOUT_MS = 15_000;
 /** The fraction of requests that ask for a read lock, if the library has read locks. */
-const READ_LOCK_SHARE = 0.6;
+const READ_LOCK_FRACTION = 0.6;
 
 /**
  * Simulates one run and returns its history. The same request always gives the same history, byte for byte.
@@ -143,7 +143,7 @@ const READ_LOCK_SHARE = 0.6;
  * ```
  */
 export async function run(request: RunRequest): Promise<History> {
-  checkOptions(request, OPTIONS, { what: 'run' });
+  checkOptions(request, OPTION_NAMES, { ownerName: 'run' });
   checkRuntime();
   const plan = completePlan(request.plan);
   checkPlan(plan);
@@ -156,7 +156,7 @@ export async function run(request: RunRequest): Promise<History> {
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
-const RECOVERIES: ReadonlySet<FaultKind> = new Set([
+const ROLLBACK_FAULT_KINDS: ReadonlySet<FaultKind> = new Set([
   'crash',
   'failover',
   'snapshot',
@@ -165,7 +165,7 @@ const RECOVERIES: ReadonlySet<FaultKind> = new Set([
 ]);
 
 /** How long a phase lasts, and the condition for ending it earlier. */
-type Phase = Pick<DriveOptions, 'untilUs' | 'isOver'>;
+type Phase = Pick<RunTimelineOptions, 'untilUs' | 'isOver'>;
 
 type CompleteRequest = RunRequest & { readonly plan: CompletePlan };
 
@@ -178,9 +178,9 @@ class SimulationRun {
   readonly #servers: readonly Server[];
   readonly #clients: readonly Client[];
   readonly #links = new Map<string, Link>();
-  readonly #late: ReadonlyMap<number, number>;
-  #sent = 0;
-  #ops = 0;
+  readonly #delayMsByMessage: ReadonlyMap<number, number>;
+  #sentMessageCount = 0;
+  #callCount = 0;
   #hasStarted = false;
   #startError: unknown;
 
@@ -188,42 +188,42 @@ class SimulationRun {
     const { plan, seed, adapter } = request;
     this.#request = request;
     this.#topology = plan.topology ?? 'single';
-    this.#late = new Map(plan.late.map(({ nth, byMs }) => [nth, byMs]));
+    this.#delayMsByMessage = new Map(plan.late.map(({ nth, byMs }) => [nth, byMs]));
     this.#random = new SeededRandom(seed);
     this.#timeline = new Timeline(this.#random.fork('ties'));
     this.#recorder = new Recorder(this.#timeline, { recordsMessages: request.messages === true });
     const tools = {
       timeline: this.#timeline,
       recorder: this.#recorder,
-      readLock: adapter.readLock,
+      parseLockKey: adapter.readLock,
       readReader: adapter.readReader,
       pool: request.pool ?? new EnginePool(),
       topology: this.#topology,
       hasSockets: request.sockets !== undefined,
     };
-    this.#servers = names('i', plan.instances).map(
+    this.#servers = createNodeNames('i', plan.instances).map(
       (name, place) =>
-        new Server(this.#machine(name), {
+        new Server(this.#createMachine(name), {
           ...tools,
           address: addressOf(place),
-          recoveries: recoveriesOf(plan, name),
+          plannedRecoveryCount: countRecoveries(plan, name),
         }),
     );
-    const machines = names('c', plan.clients).map((name) => this.#machine(name));
+    const machines = createNodeNames('c', plan.clients).map((name) => this.#createMachine(name));
     for (const machine of machines) for (const server of this.#servers) this.#connect(machine, server);
     const store = new FencedStore();
-    const tickets: Ticket[] = [];
+    const transferTickets: TransferTicket[] = [];
     this.#clients = machines.map(
       (machine) =>
         new Client(machine, this.#random.fork(`work ${machine.name}`), {
           recorder: this.#recorder,
           workload: plan.workload,
           permits: adapter.permits ?? 1,
-          readers: adapter.readReader === undefined ? 0 : READ_LOCK_SHARE,
+          readLockFraction: adapter.readReader === undefined ? 0 : READ_LOCK_FRACTION,
           joins: adapter.takesSeveral === true,
           store,
-          tickets,
-          nextOp: () => ++this.#ops,
+          transferTickets,
+          nextCallNumber: () => ++this.#callCount,
           start: (process, sender) => this.#startLibrary(process, sender),
         }),
     );
@@ -233,29 +233,29 @@ class SimulationRun {
     const { plan, seed, adapter } = this.#request;
     await Promise.all(this.#servers.map((server) => server.start()));
     const { nowUs } = this.#timeline;
-    this.#timeline.onThrown = ({ name }, error, kind) => this.#recordUncaughtError(name, error, kind);
-    const unwatch = this.#watch();
-    const faults = planFaults(plan.faults, this.#targets());
+    this.#timeline.onUncaughtError = ({ name }, error, kind) => this.#recordUncaughtError(name, error, kind);
+    const unwatch = this.#startRealTimeWatch();
+    const faults = scheduleFaults(plan.faults, this.#createFaultTargets());
     const heal = () => {
       faults.heal();
       this.#recorder.write({ kind: 'healed' });
     };
-    if (plan.healMs > 0) this.#timeline.planExternal(nowUs + plan.healMs * US_PER_MS, heal);
+    if (plan.healMs > 0) this.#timeline.scheduleExternal(nowUs + plan.healMs * US_PER_MS, heal);
     for (const client of this.#clients) client.start();
     const isOver = () => this.#clients.every((client) => client.isDone);
     const safetyUs = nowUs + faultPhaseLimitMs(plan) * US_PER_MS;
-    await this.#drive({ untilUs: safetyUs, isOver });
+    await this.#runPhase({ untilUs: safetyUs, isOver });
     if (!faults.areHealed) heal();
     const livenessUs = this.#timeline.nowUs + plan.promises.settleUs;
-    await this.#drive({ untilUs: livenessUs, isOver });
+    await this.#runPhase({ untilUs: livenessUs, isOver });
     const restMs = 3 * plan.workload.ttlMs;
-    await this.#drive({ untilUs: this.#timeline.nowUs + restMs * US_PER_MS });
+    await this.#runPhase({ untilUs: this.#timeline.nowUs + restMs * US_PER_MS });
     await this.#close();
     unwatch();
     if (!this.#hasStarted && this.#startError !== undefined)
       throw createStartError(adapter, this.#startError);
     this.#recorder.write({ kind: 'end' });
-    return this.#recorder.historyOf({
+    return this.#recorder.buildHistory({
       kind: 'run',
       version: 1,
       seed,
@@ -272,11 +272,13 @@ class SimulationRun {
     });
   }
 
-  #drive(phase: Phase): Promise<void> {
+  #runPhase(phase: Phase): Promise<void> {
     // Third-party code runs with a real-time limit and with stack traces. tidelock's own locks need neither, so they
     // run without both, which is faster.
-    const terms = this.#runsThirdPartyCode ? { limitMs: this.#request.limitMs ?? LIMIT_MS } : { frames: 0 };
-    return drive(this.#timeline, { ...phase, ...terms });
+    const terms = this.#runsThirdPartyCode
+      ? { limitMs: this.#request.limitMs ?? HANDLER_TIMEOUT_MS }
+      : { frames: 0 };
+    return runTimeline(this.#timeline, { ...phase, ...terms });
   }
 
   /** Whether the run includes third-party code, which needs isolated modules and monitoring. */
@@ -285,7 +287,7 @@ class SimulationRun {
     return sockets !== undefined || 'startOn' in adapter;
   }
 
-  #watch(): () => void {
+  #startRealTimeWatch(): () => void {
     if (!this.#runsThirdPartyCode) return () => {};
     return watchForRealTime(this.#timeline, (name, kind) =>
       this.#recordMisbehaviour(name, 'real-time', `it created a real ${kind}, outside the simulation`),
@@ -294,7 +296,7 @@ class SimulationRun {
 
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await this.#drive({ untilUs: this.#timeline.nowUs + CLOSING_US });
+    await this.#runPhase({ untilUs: this.#timeline.nowUs + CLOSE_GRACE_PERIOD_US });
     for (const { machine, name } of this.#clients)
       if (machine.timerCount > 0)
         this.#recordMisbehaviour(
@@ -305,15 +307,15 @@ class SimulationRun {
     for (const server of this.#servers) server.close();
   }
 
-  #machine(name: string): Machine {
+  #createMachine(name: string): Machine {
     const { clocks } = this.#request.plan;
     const chance = this.#random.fork(name);
-    const driftPpm = chance.whole(-clocks.driftPpm, clocks.driftPpm);
-    const offsetMs = chance.whole(-clocks.offsetMs, clocks.offsetMs);
+    const driftPpm = chance.nextInt(-clocks.driftPpm, clocks.driftPpm);
+    const offsetMs = chance.nextInt(-clocks.offsetMs, clocks.offsetMs);
     if (driftPpm !== 0) this.#recorder.write({ kind: 'clock-rate', node: name, rate: 1 + driftPpm / 1e6 });
-    const wallUs = (EPOCH_MS + offsetMs) * US_PER_MS + chance.whole(0, US_PER_MS - 1);
-    const clock = { wallUs, monotonicUs: UPTIME_US + chance.whole(0, UPTIME_US), driftPpm };
-    return new Machine(this.#timeline, name, { chance, clocks: clocksOf(clock) });
+    const wallUs = (EPOCH_MS + offsetMs) * US_PER_MS + chance.nextInt(0, US_PER_MS - 1);
+    const clock = { wallUs, monotonicUs: MIN_UPTIME_US + chance.nextInt(0, MIN_UPTIME_US), driftPpm };
+    return new Machine(this.#timeline, name, { chance, clocks: createClocks(clock) });
   }
 
   #connect(client: Machine, server: Server): void {
@@ -321,7 +323,7 @@ class SimulationRun {
     const tools = {
       recorder: this.#recorder,
       chance: this.#random.fork(label),
-      lateUs: () => (this.#late.get(++this.#sent) ?? 0) * US_PER_MS,
+      lateUs: () => (this.#delayMsByMessage.get(++this.#sentMessageCount) ?? 0) * US_PER_MS,
     };
     const link = new Link({ client, instance: server.machine }, this.#request.plan.network, tools);
     this.#links.set(label, link);
@@ -331,7 +333,7 @@ class SimulationRun {
   #startLibrary(machine: Machine, sender: () => Sender): LockLibrary {
     const { plan, adapter, sockets, packages } = this.#request;
     const { ttlMs, waitMs } = plan.workload;
-    const terms = { ttlMs, waitMs, clockRateBound: plan.assumptions.clockRateBound };
+    const params = { ttlMs, waitMs, clockRateBound: plan.assumptions.clockRateBound };
     const routes = this.#servers.map((server) => {
       const link = this.#links.get(`${machine.name}-${server.name}`) as Link;
       return { link, server };
@@ -340,9 +342,16 @@ class SimulationRun {
     const { compiled = new Map() } = source;
     const directory = directoryOf(source);
     const shared = { timeline: this.#timeline, recorder: this.#recorder };
-    const tools = { ...shared, compiled, directory, routes, sender, topology: this.#topology };
+    const context = {
+      ...shared,
+      compiledFiles: compiled,
+      directory,
+      routes,
+      sender,
+      topology: this.#topology,
+    };
     try {
-      const library = startLibrary(machine, { adapter, terms, sockets: sockets?.client, tools });
+      const library = startLibrary(machine, { adapter, params, socketClient: sockets?.client, context });
       this.#hasStarted = true;
       return library;
     } catch (error) {
@@ -351,20 +360,22 @@ class SimulationRun {
     }
   }
 
-  #targets(): Parameters<typeof planFaults>[1] {
+  #createFaultTargets(): Parameters<typeof scheduleFaults>[1] {
     return {
       timeline: this.#timeline,
       recorder: this.#recorder,
       client: (name) => this.#clients.find((client) => client.name === name),
       server: (name) => this.#servers.find((server) => server.name === name),
       links: (client, instance) =>
-        [...this.#links].filter(([label]) => isBetween(label, client, instance)).map(([, link]) => link),
+        [...this.#links]
+          .filter(([label]) => matchesLinkLabel(label, client, instance))
+          .map(([, link]) => link),
     };
   }
 
   /** Records an error that a process didn't catch. A process that is stuck in a busy loop is also killed. */
-  #recordUncaughtError(name: string, error: unknown, kind: ThrownKind): void {
-    if (!(error instanceof BusyLoop || isTimeLimit(error))) {
+  #recordUncaughtError(name: string, error: unknown, kind: UncaughtErrorKind): void {
+    if (!(error instanceof BusyLoop || isTimeoutError(error))) {
       this.#recordMisbehaviour(name, kind, String(error).split('\n')[0] ?? '');
       return;
     }
@@ -390,13 +401,14 @@ function createStartError({ name }: LabAdapter, cause: unknown): Error {
   return new Error(`${name} failed to start: ${isError(cause) ? cause.message : cause}`, { cause });
 }
 
-function names(letter: string, count: number): readonly string[] {
+function createNodeNames(letter: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 }
 
-function recoveriesOf({ faults }: Plan, instance: string): number {
-  return faults.filter((fault) => RECOVERIES.has(fault.kind) && 'node' in fault && fault.node === instance)
-    .length;
+function countRecoveries({ faults }: Plan, instance: string): number {
+  return faults.filter(
+    (fault) => ROLLBACK_FAULT_KINDS.has(fault.kind) && 'node' in fault && fault.node === instance,
+  ).length;
 }
 
 function notificationLimitUs(
@@ -406,7 +418,7 @@ function notificationLimitUs(
   return faults.some(({ kind }) => kind === 'suspend' || kind === 'clock-step') ? afterJumpUs : byUs;
 }
 
-function isBetween(label: string, client: string, instance: string | undefined): boolean {
+function matchesLinkLabel(label: string, client: string, instance: string | undefined): boolean {
   return instance === undefined ? label.startsWith(`${client}-`) : label === `${client}-${instance}`;
 }
 

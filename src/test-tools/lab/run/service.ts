@@ -2,20 +2,20 @@
 import type { AcquireRequest, LockLibrary } from '../adapter/adapter.ts';
 import type { Machine } from '../world/machine.ts';
 
-export type Using = NonNullable<LockLibrary['using']>;
+export type UsingFunction = NonNullable<LockLibrary['using']>;
 
 /** A lock that has been transferred. */
-export interface Ticket {
+export interface TransferTicket {
   readonly text: string;
   /** The name of that lock in the history, such as `c1/3`. */
-  readonly name: string;
+  readonly lockName: string;
   readonly request: Pick<AcquireRequest, 'resource' | 'resources'>;
 }
 
 /** A call that has ended without an error, but also without running its callback. */
 export class NotGranted extends Error {}
 
-export function asScheduled(runOnce: NonNullable<LockLibrary['runOnce']>): Using {
+export function wrapRunOnceAsUsing(runOnce: NonNullable<LockLibrary['runOnce']>): UsingFunction {
   return async (request, routine) => {
     let hasRun = false;
     await runOnce(request, (scope) => {
@@ -27,7 +27,7 @@ export function asScheduled(runOnce: NonNullable<LockLibrary['runOnce']>): Using
 }
 
 /** Campaigns for up to `waitMs`, and resigns after one term. */
-export function asLeader(elect: NonNullable<LockLibrary['elect']>, machine: Machine): Using {
+export function wrapElectAsUsing(elect: NonNullable<LockLibrary['elect']>, machine: Machine): UsingFunction {
   return async (request, routine) => {
     let isCampaigning = true;
     let resign: () => Promise<unknown> = async () => {};

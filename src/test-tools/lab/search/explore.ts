@@ -12,7 +12,7 @@ import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
-import { directoryOf, type Packages, run } from '../run/run.ts';
+import { directoryOf, type PackageOptions, run } from '../run/run.ts';
 import { requestOf } from './search.ts';
 import type { Replay } from './token.ts';
 
@@ -100,19 +100,19 @@ export interface Exploration {
   readonly findings: readonly ExploreFinding[];
 }
 
-const DEFAULT_LATE = 2;
-const ONE_WAY_US = 1_000;
+const DEFAULT_DELAYED_MESSAGE_COUNT = 2;
+const ONE_WAY_DELAY_US = 1_000;
 const TTL_MS = 100;
 const SEED = 1;
 const MS_PER_S = 1_000;
 const US_PER_MS = 1_000;
 /** The scenario for Sentinel and cluster: the first holder works for longer, and a failover happens in the meantime. */
-const FAILOVER: PlanChanges = {
+const FAILOVER_SCENARIO: PlanChanges = {
   faults: [{ kind: 'failover', node: 'i1', atMs: 30, lagMs: 30 }],
   workload: { workMs: 4 * TTL_MS },
 };
 
-const OPTIONS = optionNames<ExploreOptions>({
+const OPTION_NAMES = optionNames<ExploreOptions>({
   adapter: true,
   late: true,
   delaysMs: true,
@@ -137,7 +137,7 @@ const OPTIONS = optionNames<ExploreOptions>({
  * ```
  */
 export async function explore(options: ExploreOptions): Promise<Exploration> {
-  checkOptions(options, OPTIONS, { what: 'explore' });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'explore' });
   return new DelayExplorer(options).run();
 }
 
@@ -147,25 +147,26 @@ class DelayExplorer {
   readonly #delaysMs: readonly number[];
   readonly #findings = new Map<string, ExploreFinding>();
   readonly #pool = new EnginePool();
-  readonly #packages: Packages;
+  readonly #packageOptions: PackageOptions;
   readonly #world = new RealWorld();
-  readonly #beganMs = this.#world.monotonicMs();
-  #runs = 0;
+  readonly #startedAtMs = this.#world.monotonicMs();
+  #runCount = 0;
 
   constructor(options: ExploreOptions) {
     this.#options = options;
-    this.#plan = smallPlan(options.plan);
-    this.#delaysMs = options.delaysMs ?? delaysOf(this.#plan);
-    this.#packages = { compiled: new Map(), directory: directoryOf(options) };
+    this.#plan = createSmallPlan(options.plan);
+    this.#delaysMs = options.delaysMs ?? defaultDelaysMs(this.#plan);
+    this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
   }
 
   async run(): Promise<Exploration> {
-    const { late = DEFAULT_LATE } = this.#options;
-    const messages = await this.#visit([], 0);
-    for (let depth = 1; depth <= late && this.#canContinue; depth++) await this.#descend([], messages, depth);
+    const { late = DEFAULT_DELAYED_MESSAGE_COUNT } = this.#options;
+    const messages = await this.#runWithDelays([], 0);
+    for (let depth = 1; depth <= late && this.#canContinue; depth++)
+      await this.#exploreCombinations([], messages, depth);
     return {
-      runs: this.#runs,
-      seconds: this.#seconds,
+      runs: this.#runCount,
+      seconds: this.#elapsedSeconds,
       isComplete: this.#canContinue,
       messages,
       delaysMs: this.#delaysMs,
@@ -177,27 +178,27 @@ class DelayExplorer {
    * Adds `more` delayed messages to those in `late`, in every combination, and runs each. Only messages after the last
    * one in `late` are candidates.
    */
-  async #descend(late: readonly Late[], messages: number, more: number): Promise<void> {
+  async #exploreCombinations(late: readonly Late[], messages: number, more: number): Promise<void> {
     const first = (late.at(-1)?.nth ?? 0) + 1;
     for (let nth = first; nth <= messages; nth++)
       for (const byMs of this.#delaysMs) {
         if (!this.#canContinue) return;
         const next = [...late, { nth, byMs }];
         // Delaying a message can change how many messages follow it, so count them again.
-        const count = await this.#visit(next, more - 1);
-        if (more > 1) await this.#descend(next, count, more - 1);
+        const count = await this.#runWithDelays(next, more - 1);
+        if (more > 1) await this.#exploreCombinations(next, count, more - 1);
       }
   }
 
   /** Runs the plan with these delayed messages, and returns the number of messages sent. */
-  async #visit(late: readonly Late[], more: number): Promise<number> {
+  async #runWithDelays(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
     const { adapter } = this.#options;
     const replay: Replay = { library: adapter.name, level: 'port', seed: SEED, plan };
-    const request = requestOf(adapter, replay, this.#packages);
+    const request = requestOf(adapter, replay, this.#packageOptions);
     const history = await run({ ...request, pool: this.#pool, messages: true });
-    this.#runs++;
-    this.#options.onRun?.(this.#runs);
+    this.#runCount++;
+    this.#options.onRun?.(this.#runCount);
     // Only check runs that have the full number of delayed messages. Runs with fewer were checked in an earlier pass of
     // the search.
     if (more === 0) this.#checkRun(history, late);
@@ -210,8 +211,8 @@ class DelayExplorer {
       const kind = `${promise} ${verdict}`;
       if (this.#findings.has(kind)) continue;
       const found = {
-        runsUntil: this.#runs,
-        secondsUntil: this.#seconds,
+        runsUntil: this.#runCount,
+        secondsUntil: this.#elapsedSeconds,
         token: history.header.replay,
         history,
         judged,
@@ -220,22 +221,22 @@ class DelayExplorer {
     }
   }
 
-  get #seconds(): number {
-    return (this.#world.monotonicMs() - this.#beganMs) / MS_PER_S;
+  get #elapsedSeconds(): number {
+    return (this.#world.monotonicMs() - this.#startedAtMs) / MS_PER_S;
   }
 
   get #canContinue(): boolean {
     const { seconds = Number.POSITIVE_INFINITY, signal } = this.#options;
-    return this.#seconds < seconds && signal?.aborted !== true;
+    return this.#elapsedSeconds < seconds && signal?.aborted !== true;
   }
 }
 
-function smallPlan(changes: PlanChanges = {}): Plan {
-  const ofGroups = (changes.topology ?? 'single') === 'single' ? {} : FAILOVER;
+function createSmallPlan(changes: PlanChanges = {}): Plan {
+  const ofGroups = (changes.topology ?? 'single') === 'single' ? {} : FAILOVER_SCENARIO;
   return planOf({
     instances: 3,
     clients: 2,
-    network: { leastUs: ONE_WAY_US, mostUs: ONE_WAY_US, lossShare: 0, jitterShare: 1 },
+    network: { leastUs: ONE_WAY_DELAY_US, mostUs: ONE_WAY_DELAY_US, lossShare: 0, jitterShare: 1 },
     ...ofGroups,
     ...changes,
     workload: {
@@ -250,7 +251,7 @@ function smallPlan(changes: PlanChanges = {}): Plan {
   });
 }
 
-function delaysOf({ network, workload }: Plan): readonly number[] {
+function defaultDelaysMs({ network, workload }: Plan): readonly number[] {
   const { ttlMs } = workload;
   const overtakenMs = Math.ceil((1.5 * network.mostUs) / US_PER_MS);
   return [overtakenMs, Math.ceil(0.6 * ttlMs), Math.ceil(1.2 * ttlMs)];

@@ -11,31 +11,31 @@ export const PPM = 1e6;
 /** A duration that is "about the TTL" differs from the TTL by at most this much. */
 const NEAR_TTL_TOLERANCE_MS = 30;
 /** The longest faults last two TTLs, plus up to this many additional TTLs. */
-const LONG_TTLS = 20;
+const MAX_EXTRA_TTLS = 20;
 /** The longest downtime of an instance that loses data. */
 const MAX_DOWNTIME_MS = 500;
 /** The longest downtime of a quick restart, which clients barely notice. */
 const MAX_QUICK_RESTART_MS = 30;
 /**
  * Controls how far a fault goes beyond an assumption that the search breaks on purpose. Clock drift exceeds the assumed
- * bound by a factor of up to about TIMES_BEYOND. A duration exceeds its assumed bound by at least MIN_BEYOND_MS.
+ * bound by a factor of up to about MAX_EXCESS_FACTOR. A duration exceeds its assumed bound by at least MIN_EXCESS_MS.
  */
-const TIMES_BEYOND = 10;
-const MIN_BEYOND_MS = 100;
+const MAX_EXCESS_FACTOR = 10;
+const MIN_EXCESS_MS = 100;
 const DIRECTIONS = ['to', 'from', 'both'] as const;
 
-/** The raw random numbers for one fault. `faultOf` scales them once the length of the run is known. */
+/** The raw random numbers for one fault. `createFaultFromDraft` scales them once the length of the run is known. */
 export interface FaultDraft {
   readonly kind: FaultKind;
   readonly at: number;
-  readonly edge: number;
+  readonly durationCategory: number;
   readonly length: number;
   readonly client: number;
   readonly instance: number;
   readonly amount: number;
   readonly sign: number;
   /** Whether the fault targets an instance rather than a client, if it could target either. */
-  readonly isServer: boolean;
+  readonly targetsServer: boolean;
 }
 
 /** The properties of the run that a fault is generated for. */
@@ -65,35 +65,39 @@ const SINGLE_SERVER_FAULTS: ReadonlySet<FaultKind> = new Set(['snapshot', 'slow-
  * Picks a duration that is likely to expose bugs: very short, a fraction of the TTL, about the TTL, up to two TTLs, or
  * longer than any caller waits.
  */
-function nearTtl({ edge, length }: FaultDraft, ttlMs: number): number {
-  if (edge === 0) return 1 + scale(length, 49);
-  if (edge === 1) return 1 + scale(length, ttlMs - 1);
-  if (edge === 4) return 2 * ttlMs + scale(length, LONG_TTLS * ttlMs);
+function pickDurationMs({ durationCategory, length }: FaultDraft, ttlMs: number): number {
+  if (durationCategory === 0) return 1 + scaleRawRandom(length, 49);
+  if (durationCategory === 1) return 1 + scaleRawRandom(length, ttlMs - 1);
+  if (durationCategory === 4) return 2 * ttlMs + scaleRawRandom(length, MAX_EXTRA_TTLS * ttlMs);
   const min = Math.max(1, ttlMs - NEAR_TTL_TOLERANCE_MS);
-  return min + scale(length, edge === 2 ? 2 * NEAR_TTL_TOLERANCE_MS : ttlMs + NEAR_TTL_TOLERANCE_MS);
+  return (
+    min +
+    scaleRawRandom(length, durationCategory === 2 ? 2 * NEAR_TTL_TOLERANCE_MS : ttlMs + NEAR_TTL_TOLERANCE_MS)
+  );
 }
 
-export function scale(share: number, max: number): number {
+export function scaleRawRandom(share: number, max: number): number {
   return Math.floor((share / (MAX_RAW_RANDOM + 1)) * (max + 1));
 }
 
 /** Converts a draft into a fault. Returns an empty array if the assumptions or the topology rule the fault out. */
-export function faultOf(draft: FaultDraft, scope: FaultScope): readonly Fault[] {
+export function createFaultFromDraft(draft: FaultDraft, scope: FaultScope): readonly Fault[] {
   const { kind } = draft;
   const { ttlMs, space } = scope;
-  const atMs = scope.fromMs + scale(draft.at, scope.spanMs);
+  const atMs = scope.fromMs + scaleRawRandom(draft.at, scope.spanMs);
   const client = `c${1 + (draft.client % scope.clients)}`;
   const instance = `i${1 + (draft.instance % scope.instances)}`;
-  const mayForget = goesBeyond(space, 'amnesia') ? instance : `i${scope.dataLossInstance}`;
-  if (REPLICATION_FAULTS.has(kind) && scope.topology === 'single' && !goesBeyond(space, 'amnesia')) return [];
-  if (SINGLE_SERVER_FAULTS.has(kind) && scope.topology !== 'single') return [];
+  const mayForget = mayBreakAssumption(space, 'amnesia') ? instance : `i${scope.dataLossInstance}`;
+  if (!suitsTopology(kind, scope)) return [];
   const limitMs = (name: 'pauseUs' | 'delayUs') => space.assume[name] / US_PER_MS;
-  const forMs = nearTtl(draft, ttlMs);
+  const forMs = pickDurationMs(draft, ttlMs);
   const within = (name: 'pauseUs' | 'delayUs') =>
-    goesBeyond(space, name) ? beyondMs(draft, limitMs(name)) : Math.min(forMs, Math.floor(limitMs(name)));
+    mayBreakAssumption(space, name)
+      ? pickMsBeyondLimit(draft, limitMs(name))
+      : Math.min(forMs, Math.floor(limitMs(name)));
   switch (kind) {
     case 'pause':
-      return draft.isServer
+      return draft.targetsServer
         ? [{ kind, node: instance, atMs, forMs: within('delayUs') }]
         : [{ kind, node: client, atMs, forMs: within('pauseUs') }];
     case 'suspend':
@@ -111,12 +115,12 @@ export function faultOf(draft: FaultDraft, scope: FaultScope): readonly Fault[] 
     case 'snapshot':
       return [createSnapshotRestart(draft, scope, { atMs, instance })];
     case 'slow-start':
-      return [{ kind, node: mayForget, atMs, forMs, agoMs: scale(draft.amount, atMs) }];
+      return [{ kind, node: mayForget, atMs, forMs, agoMs: scaleRawRandom(draft.amount, atMs) }];
     case 'failback':
     case 'failover':
-      return [{ kind, node: mayForget, atMs, lagMs: scale(draft.amount, ttlMs) }];
+      return [{ kind, node: mayForget, atMs, lagMs: scaleRawRandom(draft.amount, ttlMs) }];
     case 'lag':
-      return [{ kind, node: mayForget, atMs, forMs, byMs: 1 + scale(draft.amount, ttlMs) }];
+      return [{ kind, node: mayForget, atMs, forMs, byMs: 1 + scaleRawRandom(draft.amount, ttlMs) }];
     case 'isolate':
       return scope.topology === 'single' ? [] : [{ kind, node: mayForget, atMs, forMs }];
     case 'evict':
@@ -138,6 +142,12 @@ export function faultOf(draft: FaultDraft, scope: FaultScope): readonly Fault[] 
   }
 }
 
+/** Whether a kind of fault can occur in the plan's topology. */
+function suitsTopology(kind: FaultDraft['kind'], { topology, space }: FaultScope): boolean {
+  if (topology !== 'single') return !SINGLE_SERVER_FAULTS.has(kind);
+  return !REPLICATION_FAULTS.has(kind) || mayBreakAssumption(space, 'amnesia');
+}
+
 interface FaultTarget {
   readonly atMs: number;
   readonly client: string;
@@ -155,9 +165,9 @@ function createClockStep(
 ): readonly Fault[] {
   const kind = 'clock-step';
   const limitMs = Math.floor(space.assume.clockStepUs / US_PER_MS);
-  if (goesBeyond(space, 'clockStepUs'))
-    return [{ kind, node: instance, atMs, byMs: draft.sign * beyondMs(draft, limitMs) }];
-  const byMs = scale(draft.amount, Math.min(2 * ttlMs, limitMs));
+  if (mayBreakAssumption(space, 'clockStepUs'))
+    return [{ kind, node: instance, atMs, byMs: draft.sign * pickMsBeyondLimit(draft, limitMs) }];
+  const byMs = scaleRawRandom(draft.amount, Math.min(2 * ttlMs, limitMs));
   return byMs === 0 ? [] : [{ kind, node: client, atMs, byMs: draft.sign * byMs }];
 }
 
@@ -167,11 +177,13 @@ function createClockRate(
   { atMs, client, instance }: FaultTarget,
 ): readonly Fault[] {
   const limitPpm = Math.floor(space.assume.clockRateBound * PPM);
-  const ppm = goesBeyond(space, 'clockRateBound')
-    ? limitPpm + 1_000 + scale(draft.amount, TIMES_BEYOND * limitPpm)
-    : scale(draft.amount, limitPpm);
+  const ppm = mayBreakAssumption(space, 'clockRateBound')
+    ? limitPpm + 1_000 + scaleRawRandom(draft.amount, MAX_EXCESS_FACTOR * limitPpm)
+    : scaleRawRandom(draft.amount, limitPpm);
   if (ppm === 0) return [];
-  return [{ kind: 'clock-rate', node: draft.isServer ? instance : client, atMs, driftPpm: draft.sign * ppm }];
+  return [
+    { kind: 'clock-rate', node: draft.targetsServer ? instance : client, atMs, driftPpm: draft.sign * ppm },
+  ];
 }
 
 /**
@@ -184,15 +196,16 @@ function createCrash(
   { atMs, instance, forMs }: Omit<FaultTarget, 'client'> & { readonly forMs: number },
 ): Fault {
   const kind = 'crash';
-  if (!draft.isServer) return { kind, node: instance, atMs, forMs, losesMs: 0 };
-  const awayMs = 1 + scale(draft.length, MAX_DOWNTIME_MS - 1);
-  if (goesBeyond(space, 'amnesia'))
+  if (!draft.targetsServer) return { kind, node: instance, atMs, forMs, losesMs: 0 };
+  const awayMs = 1 + scaleRawRandom(draft.length, MAX_DOWNTIME_MS - 1);
+  if (mayBreakAssumption(space, 'amnesia'))
     return {
       kind,
       node: instance,
       atMs,
       forMs: awayMs,
-      losesMs: draft.edge < 2 || topology !== 'single' ? 'all' : scale(draft.amount, 1_000),
+      losesMs:
+        draft.durationCategory < 2 || topology !== 'single' ? 'all' : scaleRawRandom(draft.amount, 1_000),
     };
   if (space.assume.amnesia === 0) return { kind, node: instance, atMs, forMs, losesMs: 0 };
   return { kind, node: `i${dataLossInstance}`, atMs, forMs: awayMs, losesMs: 'all' };
@@ -209,19 +222,20 @@ function createSnapshotRestart(
 ): Fault {
   return {
     kind: 'snapshot',
-    node: goesBeyond(space, 'amnesia') ? instance : `i${dataLossInstance}`,
+    node: mayBreakAssumption(space, 'amnesia') ? instance : `i${dataLossInstance}`,
     atMs,
-    forMs: 1 + scale(draft.length, draft.edge < 3 ? MAX_QUICK_RESTART_MS : MAX_DOWNTIME_MS),
-    agoMs: scale(draft.amount, atMs),
-    losesShare: draft.edge === 0 ? 0.5 : 0,
+    forMs:
+      1 + scaleRawRandom(draft.length, draft.durationCategory < 3 ? MAX_QUICK_RESTART_MS : MAX_DOWNTIME_MS),
+    agoMs: scaleRawRandom(draft.amount, atMs),
+    losesShare: draft.durationCategory === 0 ? 0.5 : 0,
   };
 }
 
-function goesBeyond({ beyond }: Required<SearchSpace>, name: AssumptionName): boolean {
+function mayBreakAssumption({ beyond }: Required<SearchSpace>, name: AssumptionName): boolean {
   return beyond.includes(name);
 }
 
-function beyondMs({ amount }: FaultDraft, limitMs: number): number {
-  const min = Math.floor(limitMs) + MIN_BEYOND_MS;
-  return min + scale(amount, Math.max(TIMES_BEYOND * MIN_BEYOND_MS, Math.floor(limitMs)));
+function pickMsBeyondLimit({ amount }: FaultDraft, limitMs: number): number {
+  const min = Math.floor(limitMs) + MIN_EXCESS_MS;
+  return min + scaleRawRandom(amount, Math.max(MAX_EXCESS_FACTOR * MIN_EXCESS_MS, Math.floor(limitMs)));
 }

@@ -6,31 +6,37 @@
 import type * as FastCheck from 'fast-check';
 import type { Topology } from '../instance/deployment.ts';
 import {
+  type ClientBehaviour,
   type CompletePlan,
   type FaultKind,
-  type Habit,
-  type OptionalHabit,
+  type OptionalBehaviour,
   type Plan,
   planOf,
   type Workload,
 } from '../run/plan.ts';
 import {
+  createFaultFromDraft,
   type FaultDraft,
   type FaultScope,
-  faultOf,
   MAX_RAW_RANDOM,
   PPM,
   REPLICATION_FAULTS,
-  scale,
+  scaleRawRandom,
 } from './fault-draft.ts';
-import { firstGenerator } from './random-generator.ts';
-import { hasGroups, LIMITING_ASSUMPTIONS, type SearchSpace, type SpaceChanges, spaceOf } from './space.ts';
+import { createFirstSampleGenerator } from './random-generator.ts';
+import {
+  hasReplicatedTopology,
+  LIMITING_ASSUMPTIONS,
+  resolveSearchSpace,
+  type SearchSpace,
+  type SpaceChanges,
+} from './space.ts';
 
 /**
  * The parts of fast-check 4 or 5 that the lab uses. fast-check is an optional peer dependency, so you pass it as an
  * argument.
  */
-export type Fast = Pick<
+export type FastCheckApi = Pick<
   typeof FastCheck,
   'Random' | 'array' | 'boolean' | 'constant' | 'constantFrom' | 'integer' | 'nat' | 'record' | 'subarray'
 >;
@@ -43,7 +49,7 @@ const STARTUP_FAULT_WINDOW_MS = 400;
  */
 const STARTUP_END_MS = 200;
 /** The bias factor that fast-check uses for its first sample. It controls how often edge values are generated. */
-const FIRST_BIAS = 2;
+const FIRST_SAMPLE_BIAS = 2;
 
 /**
  * Returns a fast-check arbitrary that generates plans, for use in your own property tests.
@@ -60,17 +66,20 @@ const FIRST_BIAS = 2;
  * );
  * ```
  */
-export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.Arbitrary<CompletePlan> {
-  const space = spaceOf(changes);
+export function planArbitrary(
+  fc: FastCheckApi,
+  changes: SpaceChanges = {},
+): FastCheck.Arbitrary<CompletePlan> {
+  const space = resolveSearchSpace(changes);
   const kinds = space.faults.filter((kind) => allowsFault(space, kind));
   const scaled = fc.integer({ min: 0, max: MAX_RAW_RANDOM });
-  const sometimes = (habit: Habit) => shareArbitrary(fc, space, habit);
+  const sometimes = (habit: ClientBehaviour) => behaviourRateArbitrary(fc, space, habit);
   return fc
     .record<DraftPlan>({
       instances: fc.constantFrom(...space.instances),
       clients: fc.constantFrom(...space.clients),
-      work: workArbitrary(fc, space),
-      workShare: scaled,
+      work: workloadArbitrary(fc, space),
+      rawWorkDuration: scaled,
       waitTtls: fc.integer({ min: 1, max: 4 }),
       network: fc.record({
         leastUs: fc.integer({ min: 50, max: 500 }),
@@ -78,11 +87,11 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
         lossShare: fc.constantFrom(0, 0, 0.01),
         jitterShare: fc.constantFrom(1, 1, 0.02),
       }),
-      swarm: fc.subarray(kinds),
+      enabledFaultKinds: fc.subarray(kinds),
       dataLossInstance: fc.nat(8),
-      duringStart: fc.constantFrom(false, false, false, true),
-      heals: fc.boolean(),
-      healing: scaled,
+      hasStartupFaults: fc.constantFrom(false, false, false, true),
+      healsEarly: fc.boolean(),
+      rawHealTime: scaled,
       faults: fc.array(faultArbitrary(fc, kinds), { maxLength: space.mostFaults, size: 'max' }),
       // Newer options are generated last, so that existing seeds give the same plans when those options aren't used.
       concurrency: fc.record({
@@ -104,18 +113,18 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
 interface DraftPlan {
   readonly instances: number;
   readonly clients: number;
-  readonly work: Omit<Workload, 'waitMs' | 'workMs' | 'callers' | OptionalHabit>;
-  readonly workShare: number;
+  readonly work: Omit<Workload, 'waitMs' | 'workMs' | 'callers' | OptionalBehaviour>;
+  readonly rawWorkDuration: number;
   /** How many TTLs a caller waits. */
   readonly waitTtls: number;
   readonly network: Plan['network'];
-  readonly swarm: readonly FaultKind[];
+  readonly enabledFaultKinds: readonly FaultKind[];
   readonly dataLossInstance: number;
   /** Whether faults are injected while the clients are still connecting. */
-  readonly duringStart: boolean;
-  /** Whether faults end while the clients are still working. `healing` determines when. */
-  readonly heals: boolean;
-  readonly healing: number;
+  readonly hasStartupFaults: boolean;
+  /** Whether faults end while the clients are still working. `rawHealTime` determines when. */
+  readonly healsEarly: boolean;
+  readonly rawHealTime: number;
   readonly faults: readonly FaultDraft[];
   readonly concurrency: Pick<Workload, 'callers' | 'joins' | 'nests'>;
   readonly topology: Topology;
@@ -123,7 +132,7 @@ interface DraftPlan {
 }
 
 /** For each client behaviour, the fraction of rounds in which it occurs, in runs where it is enabled. */
-const SHARES: Readonly<Record<Habit, number>> = {
+const BEHAVIOUR_RATES: Readonly<Record<ClientBehaviour, number>> = {
   extends: 0.3,
   overruns: 0.05,
   releasesTwice: 0.1,
@@ -137,13 +146,17 @@ const SHARES: Readonly<Record<Habit, number>> = {
   transfers: 0.5,
 };
 
-function shareArbitrary(fc: Fast, { habits }: SearchSpace, habit: Habit): FastCheck.Arbitrary<number> {
-  return fc.constantFrom(0, habits.includes(habit) ? SHARES[habit] : 0);
+function behaviourRateArbitrary(
+  fc: FastCheckApi,
+  { habits }: SearchSpace,
+  habit: ClientBehaviour,
+): FastCheck.Arbitrary<number> {
+  return fc.constantFrom(0, habits.includes(habit) ? BEHAVIOUR_RATES[habit] : 0);
 }
 
-function workArbitrary(fc: Fast, space: SearchSpace): FastCheck.Arbitrary<DraftPlan['work']> {
+function workloadArbitrary(fc: FastCheckApi, space: SearchSpace): FastCheck.Arbitrary<DraftPlan['work']> {
   const { ttlMs, rounds } = space;
-  const sometimes = (habit: Habit) => shareArbitrary(fc, space, habit);
+  const sometimes = (habit: ClientBehaviour) => behaviourRateArbitrary(fc, space, habit);
   return fc.record({
     ttlMs: fc.constantFrom(...ttlMs),
     rounds: fc.integer({ min: Math.min(2, rounds), max: rounds }),
@@ -158,25 +171,25 @@ function workArbitrary(fc: Fast, space: SearchSpace): FastCheck.Arbitrary<DraftP
   });
 }
 
-function faultArbitrary(fc: Fast, kinds: readonly FaultKind[]): FastCheck.Arbitrary<FaultDraft> {
+function faultArbitrary(fc: FastCheckApi, kinds: readonly FaultKind[]): FastCheck.Arbitrary<FaultDraft> {
   const scaled = fc.integer({ min: 0, max: MAX_RAW_RANDOM });
   return fc.record<FaultDraft>({
     kind: kinds.length === 0 ? fc.constant('reset') : fc.constantFrom(...kinds),
     at: scaled,
-    edge: fc.integer({ min: 0, max: 4 }),
+    durationCategory: fc.integer({ min: 0, max: 4 }),
     length: scaled,
     client: fc.nat(63),
     instance: fc.nat(8),
     amount: scaled,
     sign: fc.constantFrom(1, -1),
-    isServer: fc.boolean(),
+    targetsServer: fc.boolean(),
   });
 }
 
 function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePlan {
   const { instances, clients, work, network, dataLossInstance, topology } = draft;
   const { ttlMs, rounds } = work;
-  const workMs = 1 + scale(draft.workShare, Math.min(ttlMs, 40) - 1);
+  const workMs = 1 + scaleRawRandom(draft.rawWorkDuration, Math.min(ttlMs, 40) - 1);
   // Estimate how long the clients will work. Half of the `using` callbacks are long, and those take one TTL on average.
   const spanMs = Math.ceil(rounds * (workMs + 10 + (work.uses * ttlMs) / 2));
   const scope: FaultScope = {
@@ -185,12 +198,14 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
     instances,
     topology,
     ttlMs,
-    fromMs: draft.duringStart ? 0 : STARTUP_END_MS,
-    spanMs: draft.duringStart ? STARTUP_FAULT_WINDOW_MS : spanMs,
+    fromMs: draft.hasStartupFaults ? 0 : STARTUP_END_MS,
+    spanMs: draft.hasStartupFaults ? STARTUP_FAULT_WINDOW_MS : spanMs,
     dataLossInstance: 1 + (dataLossInstance % instances),
   };
-  const isIn = new Set(draft.swarm);
-  const faults = draft.faults.filter(({ kind }) => isIn.has(kind)).flatMap((one) => faultOf(one, scope));
+  const isIn = new Set(draft.enabledFaultKinds);
+  const faults = draft.faults
+    .filter(({ kind }) => isIn.has(kind))
+    .flatMap((one) => createFaultFromDraft(one, scope));
   return planOf({
     instances,
     topology,
@@ -198,7 +213,7 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
     network,
     late: [],
     faults: faults.sort((one, other) => one.atMs - other.atMs),
-    healMs: draft.heals ? STARTUP_END_MS + scale(draft.healing, spanMs) : 0,
+    healMs: draft.healsEarly ? STARTUP_END_MS + scaleRawRandom(draft.rawHealTime, spanMs) : 0,
     workload: { ...work, ...draft.concurrency, ...draft.services, workMs, waitMs: ttlMs * draft.waitTtls },
     clocks: { driftPpm: Math.floor(space.assume.clockRateBound * PPM), offsetMs: 1_000 },
     assumptions: space.assume,
@@ -219,9 +234,10 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
  * await search({ adapter, planOf: planner(fc, { faults: ['partition'] }), seeds: 100 });
  * ```
  */
-export function planner(fc: Fast, changes: SpaceChanges = {}): (seed: number) => CompletePlan {
+export function planner(fc: FastCheckApi, changes: SpaceChanges = {}): (seed: number) => CompletePlan {
   const arbitrary = planArbitrary(fc, changes);
-  return (seed) => arbitrary.generate(new fc.Random(firstGenerator(seed)), FIRST_BIAS).value;
+  return (seed) =>
+    arbitrary.generate(new fc.Random(createFirstSampleGenerator(seed)), FIRST_SAMPLE_BIAS).value;
 }
 
 /**
@@ -232,7 +248,7 @@ function allowsFault(space: Required<SearchSpace>, kind: FaultKind): boolean {
   const { assume, beyond } = space;
   const needed = LIMITING_ASSUMPTIONS[kind];
   if (needed === undefined || beyond.includes(needed)) return true;
-  if (hasGroups(space) && REPLICATION_FAULTS.has(kind)) return true;
+  if (hasReplicatedTopology(space) && REPLICATION_FAULTS.has(kind)) return true;
   // On single servers, replication faults are only injected if `beyond` asks for data loss.
   return !REPLICATION_FAULTS.has(kind) && assume[needed] > 0;
 }

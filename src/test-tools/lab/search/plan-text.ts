@@ -3,19 +3,19 @@
  * is validated on reading, so any token gives either a valid plan or a clear error.
  */
 
-import { ASSUMPTIONS } from '../history/event-schema.ts';
+import { ASSUMPTION_SCHEMA } from '../history/event-schema.ts';
 import {
-  amount,
   checkFields,
-  count,
-  integer,
+  countField,
+  createValidator,
+  integerField,
   isJsonObject,
   type JsonObject,
+  nonNegativeField,
   oneOf,
   quote,
-  text,
+  stringField,
   type Validator,
-  validator,
 } from '../history/field-validator.ts';
 import { TOPOLOGIES } from '../instance/deployment.ts';
 import {
@@ -34,80 +34,86 @@ export class PlanError extends Error {
   override readonly name = 'PlanError';
 }
 
-const share: Validator = validator(
+const fractionField: Validator = createValidator(
   'a number from 0 to 1',
-  (value) => amount.accepts(value) && (value as number) <= 1,
+  (value) => nonNegativeField.accepts(value) && (value as number) <= 1,
 );
-const loss: Validator = validator(
+const dataLossField: Validator = createValidator(
   "a non-negative integer or 'all'",
-  (value) => value === 'all' || count.accepts(value),
+  (value) => value === 'all' || countField.accepts(value),
 );
 
-const onNode = { kind: text, node: text, atMs: count };
-const onLink = { kind: text, client: text, instance: text, atMs: count };
+const NODE_FAULT_FIELDS = { kind: stringField, node: stringField, atMs: countField };
+const LINK_FAULT_FIELDS = { kind: stringField, client: stringField, instance: stringField, atMs: countField };
 
 /** The fields of each kind of fault. */
-const FAULTS: {
+const FAULT_SCHEMAS: {
   readonly [Kind in FaultKind]: Readonly<Record<keyof Extract<Fault, { kind: Kind }>, Validator>>;
 } = {
-  pause: { ...onNode, forMs: count },
-  suspend: { ...onNode, forMs: count },
-  kill: { ...onNode, forMs: count },
-  'clock-step': { ...onNode, byMs: integer },
-  'clock-rate': { ...onNode, driftPpm: integer },
-  crash: { ...onNode, forMs: count, losesMs: loss },
-  failover: { ...onNode, lagMs: count },
-  lag: { ...onNode, forMs: count, byMs: count },
-  isolate: { ...onNode, forMs: count },
-  flush: onNode,
-  evict: onNode,
-  snapshot: { ...onNode, forMs: count, agoMs: count, losesShare: share },
-  'slow-start': { ...onNode, forMs: count, agoMs: count },
-  failback: { ...onNode, lagMs: count },
-  partition: { ...onLink, forMs: count, way: oneOf('to', 'from', 'both') },
-  slow: { ...onLink, forMs: count, byMs: count },
-  loss: { ...onLink, forMs: count, share },
-  reset: onLink,
-  unsubscribe: { ...onLink, forMs: count },
+  pause: { ...NODE_FAULT_FIELDS, forMs: countField },
+  suspend: { ...NODE_FAULT_FIELDS, forMs: countField },
+  kill: { ...NODE_FAULT_FIELDS, forMs: countField },
+  'clock-step': { ...NODE_FAULT_FIELDS, byMs: integerField },
+  'clock-rate': { ...NODE_FAULT_FIELDS, driftPpm: integerField },
+  crash: { ...NODE_FAULT_FIELDS, forMs: countField, losesMs: dataLossField },
+  failover: { ...NODE_FAULT_FIELDS, lagMs: countField },
+  lag: { ...NODE_FAULT_FIELDS, forMs: countField, byMs: countField },
+  isolate: { ...NODE_FAULT_FIELDS, forMs: countField },
+  flush: NODE_FAULT_FIELDS,
+  evict: NODE_FAULT_FIELDS,
+  snapshot: { ...NODE_FAULT_FIELDS, forMs: countField, agoMs: countField, losesShare: fractionField },
+  'slow-start': { ...NODE_FAULT_FIELDS, forMs: countField, agoMs: countField },
+  failback: { ...NODE_FAULT_FIELDS, lagMs: countField },
+  partition: { ...LINK_FAULT_FIELDS, forMs: countField, way: oneOf('to', 'from', 'both') },
+  slow: { ...LINK_FAULT_FIELDS, forMs: countField, byMs: countField },
+  loss: { ...LINK_FAULT_FIELDS, forMs: countField, share: fractionField },
+  reset: LINK_FAULT_FIELDS,
+  unsubscribe: { ...LINK_FAULT_FIELDS, forMs: countField },
 };
 
-export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
+export const FAULT_KINDS = Object.keys(FAULT_SCHEMAS) as readonly FaultKind[];
 
-const topologies = oneOf(...TOPOLOGIES);
+const topologyField = oneOf(...TOPOLOGIES);
 
-const LATE = { nth: count, byMs: count };
+const DELAYED_MESSAGE_SCHEMA = { nth: countField, byMs: countField };
 
-const WORKLOAD: Readonly<Record<keyof Plan['workload'], Validator>> = {
-  resources: count,
-  callers: count,
-  rounds: count,
-  ttlMs: count,
-  waitMs: count,
-  thinkMs: count,
-  workMs: count,
-  extends: share,
-  overruns: share,
-  releasesTwice: share,
-  abandons: share,
-  aborts: share,
-  uses: share,
-  joins: share,
-  nests: share,
-  schedules: share,
-  leads: share,
-  transfers: share,
+const WORKLOAD_SCHEMA: Readonly<Record<keyof Plan['workload'], Validator>> = {
+  resources: countField,
+  callers: countField,
+  rounds: countField,
+  ttlMs: countField,
+  waitMs: countField,
+  thinkMs: countField,
+  workMs: countField,
+  extends: fractionField,
+  overruns: fractionField,
+  releasesTwice: fractionField,
+  abandons: fractionField,
+  aborts: fractionField,
+  uses: fractionField,
+  joins: fractionField,
+  nests: fractionField,
+  schedules: fractionField,
+  leads: fractionField,
+  transfers: fractionField,
 };
 
-const PARTS: Readonly<Record<string, Readonly<Record<string, Validator>>>> = {
-  workload: WORKLOAD,
-  network: { leastUs: count, mostUs: count, lossShare: share, jitterShare: share },
-  clocks: { driftPpm: count, offsetMs: count },
-  assumptions: ASSUMPTIONS,
-  promises: { settleUs: count, progressUs: count, orphanUs: count, bypass: count, failovers: count },
+const SECTION_SCHEMAS: Readonly<Record<string, Readonly<Record<string, Validator>>>> = {
+  workload: WORKLOAD_SCHEMA,
+  network: { leastUs: countField, mostUs: countField, lossShare: fractionField, jitterShare: fractionField },
+  clocks: { driftPpm: countField, offsetMs: countField },
+  assumptions: ASSUMPTION_SCHEMA,
+  promises: {
+    settleUs: countField,
+    progressUs: countField,
+    orphanUs: countField,
+    bypass: countField,
+    failovers: countField,
+  },
 };
 
 /** Returns the differences from the default plan. Passing them to `planOf` recreates the plan. */
-export function changesOf(plan: Plan): PlanChanges {
+export function diffFromDefaultPlan(plan: Plan): PlanChanges {
   const calm = planOf() as unknown as JsonObject;
   const changes: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(plan)) {
@@ -127,16 +133,17 @@ export function changesOf(plan: Plan): PlanChanges {
 export function readPlan(changes: unknown): CompletePlan {
   if (!isJsonObject(changes)) throw new PlanError('a plan must be an object');
   const { faults = [], late = [], instances, clients, healMs, topology = 'single', ...parts } = changes;
-  if (!topologies.accepts(topology)) throw new PlanError(`topology must be ${topologies.is}`);
+  if (!topologyField.accepts(topology)) throw new PlanError(`topology must be ${topologyField.expectation}`);
   for (const [name, value] of Object.entries({ instances, clients, healMs }))
-    if (value !== undefined && !count.accepts(value)) throw new PlanError(`${name} must be ${count.is}`);
-  for (const [name, part] of Object.entries(parts)) readPart(name, part);
+    if (value !== undefined && !countField.accepts(value))
+      throw new PlanError(`${name} must be ${countField.expectation}`);
+  for (const [name, part] of Object.entries(parts)) checkSection(name, part);
   if (!Array.isArray(faults) || faults.length > LIMITS.faults)
     throw new PlanError(`faults must be an array of at most ${LIMITS.faults} items`);
-  faults.forEach(readFault);
+  faults.forEach(checkFaultFields);
   if (!Array.isArray(late) || late.length > LIMITS.faults)
     throw new PlanError(`late must be an array of at most ${LIMITS.faults} items`);
-  late.forEach(readLate);
+  late.forEach(checkDelayedMessage);
   const calm = planOf() as unknown as JsonObject;
   const integer: Record<string, unknown> = { ...calm, topology, faults, late };
   if (instances !== undefined) integer.instances = instances;
@@ -153,10 +160,10 @@ export function readPlan(changes: unknown): CompletePlan {
   return plan;
 }
 
-function readPart(name: string, part: unknown): void {
-  if (!Object.hasOwn(PARTS, name)) throw new PlanError(`unknown field ${quote(name)}`);
+function checkSection(name: string, part: unknown): void {
+  if (!Object.hasOwn(SECTION_SCHEMAS, name)) throw new PlanError(`unknown field ${quote(name)}`);
   if (!isJsonObject(part)) throw new PlanError(`${name} must be an object`);
-  const validators = PARTS[name] ?? {};
+  const validators = SECTION_SCHEMAS[name] ?? {};
   const known = Object.fromEntries(
     Object.entries(validators).filter(([field]) => Object.hasOwn(part, field)),
   );
@@ -164,16 +171,18 @@ function readPart(name: string, part: unknown): void {
   if (wrong !== undefined) throw new PlanError(`${name}: ${wrong}`);
 }
 
-function readLate(late: unknown): void {
-  const wrong = isJsonObject(late) ? checkFields(late, LATE) : 'each item must be an object';
+function checkDelayedMessage(late: unknown): void {
+  const wrong = isJsonObject(late)
+    ? checkFields(late, DELAYED_MESSAGE_SCHEMA)
+    : 'each item must be an object';
   if (wrong !== undefined) throw new PlanError(`late: ${wrong}`);
 }
 
-function readFault(fault: unknown): void {
+function checkFaultFields(fault: unknown): void {
   if (!isJsonObject(fault)) throw new PlanError('a fault must be an object');
   const { kind } = fault;
-  if (typeof kind !== 'string' || !Object.hasOwn(FAULTS, kind))
+  if (typeof kind !== 'string' || !Object.hasOwn(FAULT_SCHEMAS, kind))
     throw new PlanError(`unknown fault kind ${quote(kind)}`);
-  const wrong = checkFields(fault, FAULTS[kind as FaultKind]);
+  const wrong = checkFields(fault, FAULT_SCHEMAS[kind as FaultKind]);
   if (wrong !== undefined) throw new PlanError(`${kind}: ${wrong}`);
 }

@@ -4,7 +4,7 @@
  */
 
 /** The jump polynomial of xorshift128+, which advances the state by 2^64 steps. */
-const JUMP = [0x635d2dff, 0x8a5cd789, 0x5c472f96, 0x121fd215] as const;
+const JUMP_POLYNOMIAL = [0x635d2dff, 0x8a5cd789, 0x5c472f96, 0x121fd215] as const;
 
 /** Two 64-bit words, each stored as its high and low 32 bits. */
 type State = readonly [high0: number, low0: number, high1: number, low1: number];
@@ -40,7 +40,7 @@ class Generator {
 
   jump(): void {
     let state: State = [0, 0, 0, 0];
-    for (const bits of JUMP)
+    for (const bits of JUMP_POLYNOMIAL)
       for (let bit = 0; bit < 32; bit++) {
         if ((bits >>> bit) & 1)
           state = state.map((part, i) => part ^ (this.#state[i] ?? 0)) as unknown as State;
@@ -55,7 +55,7 @@ class Generator {
 }
 
 /** Returns the generator that fast-check would use for the first sample of a seed. */
-export function firstGenerator(seed: number): Generator {
+export function createFirstSampleGenerator(seed: number): Generator {
   const generator = new Generator([-1, ~seed, seed | 0, 0]);
   generator.jump();
   return generator;

@@ -11,7 +11,7 @@ import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import type { Plan } from '../run/plan.ts';
-import { directoryOf, type Packages, type RunRequest, run } from '../run/run.ts';
+import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
 import { SetUpCheck } from './set-up-check.ts';
 import { shrink } from './shrink.ts';
 import { type CompleteReplay, type Replay, writeToken } from './token.ts';
@@ -133,7 +133,7 @@ export interface SearchResult {
   readonly complaint?: string;
 }
 
-const OPTIONS = optionNames<SearchOptions>({
+const OPTION_NAMES = optionNames<SearchOptions>({
   adapter: true,
   planOf: true,
   level: true,
@@ -166,7 +166,7 @@ const MS_PER_S = 1_000;
  * ```
  */
 export async function search(options: SearchOptions): Promise<SearchResult> {
-  checkOptions(options, OPTIONS, { what: 'search' });
+  checkOptions(options, OPTION_NAMES, { ownerName: 'search' });
   const searching = new RandomSearch(options);
   return searching.run();
 }
@@ -181,12 +181,12 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
  * const history = await repeat(adapter, readToken(replayToken));
  * ```
  */
-export function repeat(adapter: LabAdapter, replay: Replay, packages: Packages = {}): Promise<History> {
+export function repeat(adapter: LabAdapter, replay: Replay, packages: PackageOptions = {}): Promise<History> {
   return run({ ...requestOf(adapter, replay, packages), messages: true });
 }
 
 /** Converts the contents of a replay token into the options for `run`. */
-export function requestOf(adapter: LabAdapter, replay: Replay, packages: Packages): RunRequest {
+export function requestOf(adapter: LabAdapter, replay: Replay, packages: PackageOptions): RunRequest {
   const { seed, plan, level } = replay;
   const client = 'client' in adapter ? adapter.client : 'ioredis';
   const request = { seed, plan, adapter, replay: writeToken(replay) };
@@ -198,48 +198,53 @@ class RandomSearch {
   readonly #tally: Tally;
   readonly #pool = new EnginePool();
   readonly #world = new RealWorld();
-  readonly #beganMs = this.#world.monotonicMs();
+  readonly #startedAtMs = this.#world.monotonicMs();
   readonly #findings = new Map<string, Finding>();
   readonly #level: Level;
-  readonly #packages: Packages;
+  readonly #packageOptions: PackageOptions;
   #shrinkingMs = 0;
-  #seeds = 0;
-  #failingRuns = 0;
-  readonly #setUp: SetUpCheck;
+  #seedCount = 0;
+  #failingRunCount = 0;
+  readonly #setUpCheck: SetUpCheck;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#tally = new Tally(options.adapter.name);
-    this.#setUp = new SetUpCheck(options.adapter.name);
+    this.#setUpCheck = new SetUpCheck(options.adapter.name);
     this.#level = options.level ?? 'port';
-    this.#packages = { compiled: new Map(), directory: directoryOf(options) };
+    this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
   }
 
   async run(): Promise<SearchResult> {
     const { seed = 1, seeds = Number.POSITIVE_INFINITY, seconds = Number.POSITIVE_INFINITY } = this.#options;
     const { stopsAtFirst = false, signal, onRun } = this.#options;
-    while (this.#seeds < seeds && this.#seconds < seconds && signal?.aborted !== true) {
-      await this.#runSeed(seed + this.#seeds++);
+    while (this.#seedCount < seeds && this.#elapsedSeconds < seconds && signal?.aborted !== true) {
+      await this.#runSeed(seed + this.#seedCount++);
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { complaint } = this.#setUp;
+    const { problemDescription: complaint } = this.#setUpCheck;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
-      seconds: this.#seconds,
+      seconds: this.#elapsedSeconds,
       ...(complaint !== undefined && { complaint }),
     };
   }
 
   /** The real time spent so far, not counting shrinking. */
-  get #seconds(): number {
-    return (this.#world.monotonicMs() - this.#beganMs - this.#shrinkingMs) / MS_PER_S;
+  get #elapsedSeconds(): number {
+    return (this.#world.monotonicMs() - this.#startedAtMs - this.#shrinkingMs) / MS_PER_S;
   }
 
   get #progress(): Progress {
     const { acquisitions } = this.#tally.sum;
-    return { seeds: this.#seeds, acquisitions, broken: this.#failingRuns, seconds: this.#seconds };
+    return {
+      seeds: this.#seedCount,
+      acquisitions,
+      broken: this.#failingRunCount,
+      seconds: this.#elapsedSeconds,
+    };
   }
 
   async #runSeed(seed: number): Promise<void> {
@@ -248,14 +253,14 @@ class RandomSearch {
     const replay = this.#replayOf(seed, plan);
     const [history, verdict] = await this.#runAndCheck(replay);
     this.#tally.add(history, verdict);
-    this.#setUp.add(history);
+    this.#setUpCheck.addRun(history);
     const violations = verdict.violations.filter(wanted);
-    if (violations.length > 0) this.#failingRuns++;
+    if (violations.length > 0) this.#failingRunCount++;
     for (const violation of violations) {
       const { promise, verdict: label } = violation;
       const kind = `${promise} ${label}`;
       if (this.#findings.has(kind)) continue;
-      const secondsUntil = this.#seconds;
+      const secondsUntil = this.#elapsedSeconds;
       const startMs = this.#world.monotonicMs();
       this.#findings.set(kind, await this.#shrinkFinding(replay, violation, secondsUntil));
       this.#shrinkingMs += this.#world.monotonicMs() - startMs;
@@ -282,7 +287,7 @@ class RandomSearch {
       promise,
       verdict: label,
       seed,
-      seedsUntil: this.#seeds,
+      seedsUntil: this.#seedCount,
       secondsUntil,
       shrinkRuns: runs,
       replay,
@@ -293,7 +298,7 @@ class RandomSearch {
   }
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
-    const request = requestOf(this.#options.adapter, replay, this.#packages);
+    const request = requestOf(this.#options.adapter, replay, this.#packageOptions);
     const history = await run({ ...request, pool: this.#pool, messages });
     return [history, checkHistory(history)];
   }

@@ -6,8 +6,8 @@ import type { History } from '../history/history.ts';
 
 export class SetUpCheck {
   readonly #library: string;
-  #runs = 0;
-  #grants = 0;
+  #runCount = 0;
+  #grantCount = 0;
   #firstError: string | undefined;
   /** A resource name that the adapter's `readLock` returned, although no client requested that resource. */
   #unrequestedResource: string | undefined;
@@ -22,13 +22,13 @@ export class SetUpCheck {
     this.#library = library;
   }
 
-  add({ header, events }: History): void {
-    this.#runs++;
+  addRun({ header, events }: History): void {
+    this.#runCount++;
     const asked = new Set<string>();
     const instances = new Set<string>();
     for (const event of events) {
       if (event.kind === 'acquire') for (const name of event.resources ?? [event.resource]) asked.add(name);
-      else if (event.kind === 'granted') this.#grants++;
+      else if (event.kind === 'granted') this.#grantCount++;
       else if (event.kind === 'failed') this.#firstError ??= event.error;
       else if (event.kind !== 'key-granted') continue;
       else if (asked.has(event.key)) instances.add(event.instance);
@@ -40,11 +40,11 @@ export class SetUpCheck {
   }
 
   /** Describes the setup problem and its fix, or is undefined if there is none. */
-  get complaint(): string | undefined {
+  get problemDescription(): string | undefined {
     const library = this.#library;
-    if (this.#grants === 0) {
+    if (this.#grantCount === 0) {
       const why = this.#firstError === undefined ? '' : ` The first error was: ${this.#firstError}`;
-      return `${library} never acquired a lock in ${this.#runs} runs, so no guarantee was tested.${why}`;
+      return `${library} never acquired a lock in ${this.#runCount} runs, so no guarantee was tested.${why}`;
     }
     if (this.#unrequestedResource !== undefined && !this.#hasSeenRequestedResource)
       return `The readLock function for ${library} returned the resource '${this.#unrequestedResource}', which no client requested. Make it strip what the library adds to the name, such as a prefix.`;

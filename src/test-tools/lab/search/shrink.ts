@@ -3,10 +3,10 @@
  * shorter, rounder durations. The search is greedy, bounded and deterministic.
  */
 import {
+  CLIENT_BEHAVIOURS,
   type CompletePlan,
   completePlan,
   type Fault,
-  HABITS,
   type NodeName,
   type Plan,
   type Workload,
@@ -28,7 +28,7 @@ export interface ShrinkOptions {
 }
 
 /** The result of {@link shrink}. */
-export interface Shrunk {
+export interface ShrinkResult {
   /** The smallest plan that still fails. */
   readonly plan: CompletePlan;
   /** The number of plans that were tried. */
@@ -40,20 +40,20 @@ export interface Shrunk {
 /** Yields smaller variants of a plan, most aggressive first. */
 type ShrinkStrategy = (plan: CompletePlan) => Iterable<CompletePlan>;
 
-const MOST_RUNS = 500;
+const MAX_RUNS = 500;
 /**
  * Shrinking keeps at least this many instances, because a violation with fewer instances says nothing about quorums.
  */
 const MIN_INSTANCES = 3;
 
-const TIMES = ['thinkMs', 'workMs', 'waitMs'] as const;
+const WORKLOAD_DURATION_FIELDS = ['thinkMs', 'workMs', 'waitMs'] as const;
 
 const STRATEGIES: readonly ShrinkStrategy[] = [
   fewerFaults,
   fewerDelayedMessages,
   fewerNodes,
   fewerRounds,
-  fewerHabits,
+  fewerBehaviours,
   lessNoise,
   shorterDurations,
 ];
@@ -73,8 +73,8 @@ export async function shrink(
   plan: Plan,
   stillFails: StillFails,
   options: ShrinkOptions = {},
-): Promise<Shrunk> {
-  const { mostRuns = MOST_RUNS, signal } = options;
+): Promise<ShrinkResult> {
+  const { mostRuns = MAX_RUNS, signal } = options;
   let smallest = completePlan(plan);
   const tried = new Set([JSON.stringify(smallest)]);
   let runs = 0;
@@ -117,18 +117,18 @@ function* fewerDelayedMessages(plan: CompletePlan): Iterable<CompletePlan> {
 
 function* fewerNodes(plan: CompletePlan): Iterable<CompletePlan> {
   const { clients, instances } = plan;
-  for (const fewer of fewerThan(clients, 1)) yield withNodes(plan, { clients: fewer, instances });
-  for (const fewer of fewerThan(instances, MIN_INSTANCES))
-    yield withNodes(plan, { clients, instances: fewer });
+  for (const fewer of smallerCounts(clients, 1)) yield withNodeCounts(plan, { clients: fewer, instances });
+  for (const fewer of smallerCounts(instances, MIN_INSTANCES))
+    yield withNodeCounts(plan, { clients, instances: fewer });
   // Only the last client can be removed, so swap each of the others into that position in turn.
   for (let client = 1; client < clients; client++) {
-    const faults = plan.faults.map((fault) => swapped(fault, `c${client}`, `c${clients}`));
-    yield withNodes({ ...plan, faults }, { clients: clients - 1, instances });
+    const faults = plan.faults.map((fault) => swapNodes(fault, `c${client}`, `c${clients}`));
+    yield withNodeCounts({ ...plan, faults }, { clients: clients - 1, instances });
   }
 }
 
 /** Changes the number of machines, and removes faults of those that no longer exist. */
-function withNodes(
+function withNodeCounts(
   plan: CompletePlan,
   { clients, instances }: Pick<Plan, 'clients' | 'instances'>,
 ): CompletePlan {
@@ -139,20 +139,21 @@ function withNodes(
   return { ...plan, clients, instances, faults };
 }
 
-function swapped(fault: Fault, one: NodeName, other: NodeName): Fault {
+function swapNodes(fault: Fault, one: NodeName, other: NodeName): Fault {
   const swap = (node: NodeName) => (node === one ? other : node === other ? one : node);
   return 'node' in fault ? { ...fault, node: swap(fault.node) } : { ...fault, client: swap(fault.client) };
 }
 
 function* fewerRounds(plan: CompletePlan): Iterable<CompletePlan> {
   const { workload } = plan;
-  for (const rounds of fewerThan(workload.rounds, 1)) yield withWork(plan, { rounds });
-  for (const resources of fewerThan(workload.resources, 1)) yield withWork(plan, { resources });
-  for (const callers of fewerThan(workload.callers, 1)) yield withWork(plan, { callers });
+  for (const rounds of smallerCounts(workload.rounds, 1)) yield withWorkload(plan, { rounds });
+  for (const resources of smallerCounts(workload.resources, 1)) yield withWorkload(plan, { resources });
+  for (const callers of smallerCounts(workload.callers, 1)) yield withWorkload(plan, { callers });
 }
 
-function* fewerHabits(plan: CompletePlan): Iterable<CompletePlan> {
-  for (const habit of HABITS) if (plan.workload[habit] > 0) yield withWork(plan, { [habit]: 0 });
+function* fewerBehaviours(plan: CompletePlan): Iterable<CompletePlan> {
+  for (const habit of CLIENT_BEHAVIOURS)
+    if (plan.workload[habit] > 0) yield withWorkload(plan, { [habit]: 0 });
 }
 
 /** Yields variants without early healing, network jitter, packet loss, clock drift or clock offsets. */
@@ -178,15 +179,15 @@ function* shorterDurations(plan: CompletePlan): Iterable<CompletePlan> {
         yield { ...plan, faults: faults.with(index, changed) };
       }
     }
-  for (const field of TIMES)
-    for (const less of candidatesTowardZero(workload[field])) yield withWork(plan, { [field]: less });
+  for (const field of WORKLOAD_DURATION_FIELDS)
+    for (const less of candidatesTowardZero(workload[field])) yield withWorkload(plan, { [field]: less });
 }
 
-function withWork(plan: CompletePlan, work: Partial<Workload>): CompletePlan {
+function withWorkload(plan: CompletePlan, work: Partial<Workload>): CompletePlan {
   return { ...plan, workload: { ...plan.workload, ...work } };
 }
 
-function* fewerThan(value: number, min: number): Iterable<number> {
+function* smallerCounts(value: number, min: number): Iterable<number> {
   if (value <= min) return;
   yield min;
   const half = Math.floor((min + value) / 2);

@@ -6,7 +6,7 @@ import { checkOptions } from '../../../base/option-name.ts';
 import type { AssumptionName } from '../check/guarantee/violation.ts';
 import type { AssumptionChanges, Assumptions } from '../history/event.ts';
 import type { Topology } from '../instance/deployment.ts';
-import { type FaultKind, type Habit, overrideAssumptions, type Plan } from '../run/plan.ts';
+import { type ClientBehaviour, type FaultKind, overrideAssumptions, type Plan } from '../run/plan.ts';
 
 /**
  * The values from which random plans are generated. {@link SPACE} has the defaults. Where a property is an array of
@@ -60,7 +60,7 @@ export interface SearchSpace {
    *
    * @defaultValue all except `'joins'`, `'nests'`, `'schedules'`, `'leads'` and `'transfers'`
    */
-  readonly habits: readonly Habit[];
+  readonly habits: readonly ClientBehaviour[];
   /**
    * The maximum number of faults in one run.
    *
@@ -171,10 +171,10 @@ export const SUITE_ASSUMPTIONS: Assumptions = { ...SPACE.assume, amnesia: 0, clo
  * Applies overrides to the default search space.
  * @throws TypeError for an unknown property; the message suggests the closest known name
  */
-export function spaceOf(changes: SpaceChanges = {}): Required<SearchSpace> {
-  checkOptions(changes, ['guarantees', ...Object.keys(SPACE)], { what: 'a search space' });
+export function resolveSearchSpace(changes: SpaceChanges = {}): Required<SearchSpace> {
+  checkOptions(changes, ['guarantees', ...Object.keys(SPACE)], { ownerName: 'a search space' });
   const { assume, beyond = SPACE.beyond, guarantees, promises, ...rest } = changes;
-  const ofGroups: readonly FaultKind[] = hasGroups(changes) ? ['lag', 'isolate'] : [];
+  const ofGroups: readonly FaultKind[] = hasReplicatedTopology(changes) ? ['lag', 'isolate'] : [];
   const faults = [...SPACE.faults, ...ofGroups];
   return {
     ...SPACE,
@@ -187,6 +187,8 @@ export function spaceOf(changes: SpaceChanges = {}): Required<SearchSpace> {
 }
 
 /** Whether the search space includes Sentinel groups or clusters, which can fail over. */
-export function hasGroups({ topologies = SPACE.topologies }: Pick<SpaceChanges, 'topologies'>): boolean {
+export function hasReplicatedTopology({
+  topologies = SPACE.topologies,
+}: Pick<SpaceChanges, 'topologies'>): boolean {
   return topologies.some((topology) => topology !== 'single');
 }

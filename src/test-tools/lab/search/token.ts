@@ -5,11 +5,11 @@
 
 import { createHash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { recogniseCopies } from '../../../base/error.ts';
+import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import type { Level } from '../adapter/adapter.ts';
 import { isJsonObject } from '../history/field-validator.ts';
 import type { CompletePlan, Plan } from '../run/plan.ts';
-import { changesOf, PlanError, readPlan } from './plan-text.ts';
+import { diffFromDefaultPlan, PlanError, readPlan } from './plan-text.ts';
 
 /** The contents of a replay token: everything needed to repeat a run. */
 export interface Replay {
@@ -32,7 +32,7 @@ export interface CompleteReplay extends Replay {
 /** Thrown by {@link readToken} if a string is not a valid replay token. */
 export class TokenError extends Error {
   static {
-    recogniseCopies(TokenError, 'TokenError');
+    enableCrossCopyInstanceof(TokenError, 'TokenError');
   }
   override readonly name = 'TokenError';
 }
@@ -41,9 +41,9 @@ export class TokenError extends Error {
 const PREFIX = 'tl1-';
 const CHECKSUM_BYTES = 4;
 /** The maximum length of a token. MAX_BYTES limits its decompressed size. */
-export const MAX_TOKEN = 64 * 1024;
-const MAX_BYTES = 1024 * 1024;
-const MAX_NAME = 200;
+export const MAX_TOKEN_LENGTH = 64 * 1024;
+const MAX_DECOMPRESSED_BYTES = 1024 * 1024;
+const MAX_NAME_LENGTH = 200;
 
 /**
  * Encodes a run as a replay token. The token starts with `tl1-` and contains only letters, digits, `-` and `_`.
@@ -54,7 +54,7 @@ const MAX_NAME = 200;
  * ```
  */
 export function writeToken({ library, level, seed, plan }: Replay): string {
-  const json = JSON.stringify([library, level, seed, changesOf(plan)]);
+  const json = JSON.stringify([library, level, seed, diffFromDefaultPlan(plan)]);
   const packed = deflateRawSync(Buffer.from(json, 'utf8'), { level: 9 });
   return PREFIX + Buffer.concat([checksumOf(packed), packed]).toString('base64url');
 }
@@ -67,8 +67,8 @@ export function writeToken({ library, level, seed, plan }: Replay): string {
 export function readToken(token: string): CompleteReplay {
   const text = token.trim();
   if (!text.startsWith(PREFIX)) throw new TokenError(`A replay token must start with ${PREFIX}`);
-  if (text.length > MAX_TOKEN)
-    throw new TokenError(`A replay token can't be longer than ${MAX_TOKEN} characters`);
+  if (text.length > MAX_TOKEN_LENGTH)
+    throw new TokenError(`A replay token can't be longer than ${MAX_TOKEN_LENGTH} characters`);
   const coded = text.slice(PREFIX.length);
   if (!/^[\w-]+$/.test(coded))
     throw new TokenError(
@@ -78,22 +78,22 @@ export function readToken(token: string): CompleteReplay {
   const packed = bytes.subarray(CHECKSUM_BYTES);
   if (bytes.length <= CHECKSUM_BYTES || !checksumOf(packed).equals(bytes.subarray(0, CHECKSUM_BYTES)))
     throw new TokenError('The replay token has a wrong checksum. Check that you copied it completely.');
-  return read(unpack(packed));
+  return parseReplay(unpack(packed));
 }
 
 function unpack(packed: Buffer): unknown {
   try {
-    return JSON.parse(inflateRawSync(packed, { maxOutputLength: MAX_BYTES }).toString('utf8'));
+    return JSON.parse(inflateRawSync(packed, { maxOutputLength: MAX_DECOMPRESSED_BYTES }).toString('utf8'));
   } catch {
     throw new TokenError("The replay token can't be decompressed");
   }
 }
 
-function read(content: unknown): CompleteReplay {
+function parseReplay(content: unknown): CompleteReplay {
   if (!Array.isArray(content) || content.length !== 4)
     throw new TokenError('The replay token must contain a library, level, seed and plan');
   const [library, level, seed, changes] = content as readonly unknown[];
-  if (typeof library !== 'string' || library.length > MAX_NAME)
+  if (typeof library !== 'string' || library.length > MAX_NAME_LENGTH)
     throw new TokenError('The replay token has no valid library');
   if (level !== 'port' && level !== 'socket') throw new TokenError('The replay token has no valid level');
   if (!Number.isSafeInteger(seed)) throw new TokenError('The replay token has no valid seed');

@@ -4,45 +4,48 @@ import type { GuaranteeName, Violation } from '../check/guarantee/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import { formatDuration } from '../history/instant.ts';
 import { capitalize, displayName } from './name.ts';
-import { clientOf, sentenceOf } from './sentence.ts';
+import { clientOf, describeEvent } from './sentence.ts';
 
-interface Details {
+interface HeadlineParams {
   /** The clients involved, in the order of `Violation.locks`. */
-  readonly first: string;
-  readonly last: string;
-  readonly all: string;
+  readonly firstClient: string;
+  readonly lastClient: string;
+  readonly allClients: string;
   readonly resource: string;
   readonly duration: string;
 }
 
 const US_PER_MS = 1000;
-const LIST = new Intl.ListFormat('en-GB');
+const LIST_FORMAT = new Intl.ListFormat('en-GB');
 
-const HEADLINES: Readonly<Record<GuaranteeName, (details: Details) => string>> = {
-  exclusion: ({ first, last, all, resource, duration }) =>
-    first === last
-      ? `${first} holds the lock on ${resource} twice, for ${duration}.`
-      : `${all} both hold the lock on ${resource} for ${duration}.`,
-  'readers-writers': ({ all, resource, duration }) =>
-    `A reader and a writer (${all}) both hold the lock on ${resource} for ${duration}.`,
-  permits: ({ all, resource }) => `The semaphore on ${resource} hands out too many permits, to ${all}.`,
-  failover: ({ first, resource }) => `${first} loses its lock on ${resource} in a failover.`,
-  'lost-update': ({ first, last, resource }) =>
-    `${last} overwrites a write to ${resource} by ${first} without having read it.`,
-  tokens: ({ last, resource }) => `${last} gets a missing, repeated or lower fencing token for ${resource}.`,
-  linearizable: ({ first, resource }) =>
-    `${first} is granted ${resource} when a correct lock would have refused.`,
-  deadline: ({ first, resource }) =>
-    `${first} believes it holds ${resource}, but the lock has expired or most servers don't have its key.`,
-  told: ({ first, resource, duration }) =>
-    `${first} isn't told for ${duration} that its lock on ${resource} has expired.`,
-  settles: ({ first, resource }) => `A call by ${first} for ${resource} doesn't return in time.`,
+const HEADLINES: Readonly<Record<GuaranteeName, (details: HeadlineParams) => string>> = {
+  exclusion: ({ firstClient, lastClient, allClients, resource, duration }) =>
+    firstClient === lastClient
+      ? `${firstClient} holds the lock on ${resource} twice, for ${duration}.`
+      : `${allClients} both hold the lock on ${resource} for ${duration}.`,
+  'readers-writers': ({ allClients, resource, duration }) =>
+    `A reader and a writer (${allClients}) both hold the lock on ${resource} for ${duration}.`,
+  permits: ({ allClients, resource }) =>
+    `The semaphore on ${resource} hands out too many permits, to ${allClients}.`,
+  failover: ({ firstClient, resource }) => `${firstClient} loses its lock on ${resource} in a failover.`,
+  'lost-update': ({ firstClient, lastClient, resource }) =>
+    `${lastClient} overwrites a write to ${resource} by ${firstClient} without having read it.`,
+  tokens: ({ lastClient, resource }) =>
+    `${lastClient} gets a missing, repeated or lower fencing token for ${resource}.`,
+  linearizable: ({ firstClient, resource }) =>
+    `${firstClient} is granted ${resource} when a correct lock would have refused.`,
+  deadline: ({ firstClient, resource }) =>
+    `${firstClient} believes it holds ${resource}, but the lock has expired or most servers don't have its key.`,
+  told: ({ firstClient, resource, duration }) =>
+    `${firstClient} isn't told for ${duration} that its lock on ${resource} has expired.`,
+  settles: ({ firstClient, resource }) => `A call by ${firstClient} for ${resource} doesn't return in time.`,
   progress: ({ resource }) => `${resource} is free and all faults are over, but no waiting client gets it.`,
-  bypass: ({ first, resource }) =>
-    `${first} waits for ${resource} while too many later clients get it first.`,
-  orphans: ({ first, resource }) => `${first} leaves a key for ${resource} behind for longer than its TTL.`,
-  'once-per-period': ({ last, resource }) => `${last} runs the job ${resource} again too early.`,
-  'one-adopter': ({ last }) => `${last} adopts a ticket that has been adopted before.`,
+  bypass: ({ firstClient, resource }) =>
+    `${firstClient} waits for ${resource} while too many later clients get it first.`,
+  orphans: ({ firstClient, resource }) =>
+    `${firstClient} leaves a key for ${resource} behind for longer than its TTL.`,
+  'once-per-period': ({ lastClient, resource }) => `${lastClient} runs the job ${resource} again too early.`,
+  'one-adopter': ({ lastClient }) => `${lastClient} adopts a ticket that has been adopted before.`,
   clean: () => 'The library misuses a timer or mishandles an error.',
 };
 
@@ -57,14 +60,14 @@ export function headlineOf(
 ): string {
   const finding =
     promise === 'clean' ? events.find((event) => event.at === atUs && isMisbehaviour(event)) : undefined;
-  if (finding !== undefined) return sentenceOf(finding);
+  if (finding !== undefined) return describeEvent(finding);
   const clients = locks.map((lock) => displayName(clientOf(lock)));
-  const [first = 'a client'] = clients;
+  const [firstClient = 'a client'] = clients;
   return capitalize(
     HEADLINES[promise]({
-      first,
-      last: clients.at(-1) ?? first,
-      all: LIST.format(new Set(clients.toSorted())),
+      firstClient,
+      lastClient: clients.at(-1) ?? firstClient,
+      allClients: LIST_FORMAT.format(new Set(clients.toSorted())),
       resource: displayName(resource ?? 'the resource'),
       duration: untilUs - atUs < US_PER_MS ? 'less than 1 ms' : formatDuration(untilUs - atUs),
     }),

@@ -1,17 +1,20 @@
 /** Turns the lab's short ids (`c1`, `i2`, `r1`) into names for people. Any other name is left as it is. */
 
-const NOUNS: Readonly<Record<string, string>> = { c: 'client', i: 'server', r: 'resource' };
+const NOUN_BY_ID_PREFIX: Readonly<Record<string, string>> = { c: 'client', i: 'server', r: 'resource' };
 
 /** Returns the name to show for an id, such as `client 1` for `c1`. */
 export function displayName(id: string): string {
-  return id.replace(/^([cir])(\d+)$/, (_id, letter: string, number: string) => `${NOUNS[letter]} ${number}`);
+  return id.replace(
+    /^([cir])(\d+)$/,
+    (_id, letter: string, number: string) => `${NOUN_BY_ID_PREFIX[letter]} ${number}`,
+  );
 }
 
 /**
  * Replaces ids such as `c1` with display names in a checker's sentence. Resource ids other than `resource` are left
  * alone, because the sentence may quote a library's error message in which `r1` is the name of a real key.
  */
-export function spellOutNames(sentence: string, resource?: string): string {
+export function replaceIdsWithNames(sentence: string, resource?: string): string {
   return capitalize(
     sentence.replace(/\b[cir]\d+\b/gi, (word) => {
       const id = word.toLowerCase();

@@ -4,14 +4,14 @@ import { formatDuration } from '../history/instant.ts';
 import { formatSeconds } from './duration.ts';
 import { capitalize, displayName } from './name.ts';
 
-type Sentences = { readonly [Kind in EventKind]: (event: EventOf<Kind>) => string };
+type EventFormatters = { readonly [Kind in EventKind]: (event: EventOf<Kind>) => string };
 
 const PARTITION_TEXTS = {
   to: (client: string, instance: string) => `The network drops all messages from ${client} to ${instance}.`,
   from: (client: string, instance: string) => `The network drops all messages from ${instance} to ${client}.`,
   both: (client: string, instance: string) => `The network between ${client} and ${instance} is cut.`,
 };
-const CAUSES = {
+const LOSS_CAUSE_TEXTS = {
   deadline: 'has expired',
   lost: 'was lost',
   failed: "couldn't be renewed",
@@ -24,16 +24,16 @@ const DATA_LOSS_TEXTS = {
 
 const withFullStop = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
-const finding =
+const createMisbehaviourFormatter =
   (words: string) =>
   ({ client, text }: { client: string; text: string }): string =>
     `${client}'s library ${words}: ${withFullStop(text)}`;
 
-const withToken = (token: number | undefined): string =>
+const formatTokenSuffix = (token: number | undefined): string =>
   token === undefined ? '' : ` with fencing token ${token}`;
 
-/** One formatter for each kind of event. `sentenceOf` replaces ids with display names before it calls them. */
-const SENTENCES: Sentences = {
+/** One formatter for each kind of event. `describeEvent` replaces ids with display names before it calls them. */
+const EVENT_FORMATTERS: EventFormatters = {
   acquire: ({ client, resource, resources = [resource], ttlUs, mode, limit }) => {
     const lock = limit > 1 ? `one of ${limit} permits` : mode === 'shared' ? 'a read lock' : 'the lock';
     return `${client} requests ${lock} on ${resources.map(displayName).join(' and ')}, with a TTL of ${formatDuration(ttlUs)}.`;
@@ -42,11 +42,11 @@ const SENTENCES: Sentences = {
   release: ({ client }) => `${client} releases its lock.`,
   abort: ({ client }) => `${client} cancels its call.`,
   granted: ({ client, untilUs, token }) =>
-    `${client} is granted the lock${untilUs === undefined ? '' : ` until ${formatSeconds(untilUs)}`}${withToken(token)}.`,
+    `${client} is granted the lock${untilUs === undefined ? '' : ` until ${formatSeconds(untilUs)}`}${formatTokenSuffix(token)}.`,
   refused: ({ client, error }) => `${client} is refused: ${withFullStop(error)}`,
   failed: ({ client, error }) => `${client}'s call fails: ${withFullStop(error)}`,
   settled: ({ client }) => `${client}'s release completes.`,
-  told: ({ client, cause }) => `${client} is told that its lock ${CAUSES[cause]}.`,
+  told: ({ client, cause }) => `${client} is told that its lock ${LOSS_CAUSE_TEXTS[cause]}.`,
   asked: ({ client, held }) =>
     `${client} checks its lock, and the library says that it ${held ? 'is still' : 'is no longer'} held.`,
   ran: ({ client, periodUs }) => `${client} runs the job, whose period is ${formatDuration(periodUs)}.`,
@@ -54,7 +54,7 @@ const SENTENCES: Sentences = {
   enter: ({ client }) => `${client} starts working under the lock.`,
   leave: ({ client }) => `${client} finishes its work.`,
   write: ({ client, resource, read, value, accepted, token }) =>
-    `${client} writes ${value} to ${resource}${withToken(token)}, after reading ${read}. The write is ${accepted ? 'accepted' : 'rejected'}.`,
+    `${client} writes ${value} to ${resource}${formatTokenSuffix(token)}, after reading ${read}. The write is ${accepted ? 'accepted' : 'rejected'}.`,
   pause: ({ client }) => `${client}'s process is paused.`,
   suspend: ({ client }) => `${client}'s machine is suspended.`,
   resume: ({ client }) => `${client} resumes.`,
@@ -63,11 +63,11 @@ const SENTENCES: Sentences = {
   'clock-step': ({ node, byUs }) =>
     `${node}'s clock jumps ${byUs < 0 ? 'back' : 'forward'} by ${formatDuration(Math.abs(byUs))}.`,
   'clock-rate': ({ node, rate }) => `${node}'s clock now runs at ${rate} times normal speed.`,
-  'key-granted': (event) => `${event.instance} sets ${keyName(event)}.`,
-  'key-extended': (event) => `${event.instance} extends ${keyName(event)}.`,
-  'key-released': (event) => `${event.instance} deletes ${keyName(event)}.`,
-  'key-expired': (event) => `${keyName(event)} expires on ${event.instance}.`,
-  'key-evicted': (event) => `${event.instance} evicts ${keyName(event)}.`,
+  'key-granted': (event) => `${event.instance} sets ${describeKey(event)}.`,
+  'key-extended': (event) => `${event.instance} extends ${describeKey(event)}.`,
+  'key-released': (event) => `${event.instance} deletes ${describeKey(event)}.`,
+  'key-expired': (event) => `${describeKey(event)} expires on ${event.instance}.`,
+  'key-evicted': (event) => `${event.instance} evicts ${describeKey(event)}.`,
   crash: ({ instance }) => `${instance} crashes.`,
   slow: ({ instance, forUs }) => `${instance} is busy for ${formatDuration(forUs)}.`,
   lag: ({ instance, byUs }) =>
@@ -87,21 +87,21 @@ const SENTENCES: Sentences = {
     `Messages between ${client} and ${instance} are ${byUs === 0 ? 'no longer delayed' : `delayed by ${formatDuration(byUs)}`}.`,
   unsubscribe: ({ client, instance, forUs }) =>
     `${instance} drops ${client}'s subscriptions, and refuses new ones for ${formatDuration(forUs)}.`,
-  sent: (event) => message(event, 'is sent'),
-  delivered: (event) => message(event, 'arrives'),
-  lost: (event) => message(event, 'is lost'),
-  'leaked-timer': finding('leaks a timer'),
-  'unhandled-rejection': finding('causes an unhandled rejection'),
-  'real-time': finding('uses real time'),
-  'busy-loop': finding('blocks the event loop'),
-  threw: finding('throws an uncaught error'),
-  'lost-error': finding("swallows the callback's error"),
+  sent: (event) => describeMessage(event, 'is sent'),
+  delivered: (event) => describeMessage(event, 'arrives'),
+  lost: (event) => describeMessage(event, 'is lost'),
+  'leaked-timer': createMisbehaviourFormatter('leaks a timer'),
+  'unhandled-rejection': createMisbehaviourFormatter('causes an unhandled rejection'),
+  'real-time': createMisbehaviourFormatter('uses real time'),
+  'busy-loop': createMisbehaviourFormatter('blocks the event loop'),
+  threw: createMisbehaviourFormatter('throws an uncaught error'),
+  'lost-error': createMisbehaviourFormatter("swallows the callback's error"),
   healed: () => 'All faults are over.',
   end: () => 'The run ends.',
 };
 
 /** Describes an event in plain words. */
-export function sentenceOf(event: LabEvent): string {
+export function describeEvent(event: LabEvent): string {
   const named = {
     ...event,
     ...('client' in event && { client: displayName(event.client) }),
@@ -109,7 +109,7 @@ export function sentenceOf(event: LabEvent): string {
     ...('node' in event && { node: displayName(event.node) }),
     ...('resource' in event && { resource: displayName(event.resource) }),
   };
-  return capitalize((SENTENCES[event.kind] as (event: LabEvent) => string)(named));
+  return capitalize((EVENT_FORMATTERS[event.kind] as (event: LabEvent) => string)(named));
 }
 
 /** Whether the event is a network message being sent, delivered or lost. */
@@ -123,11 +123,11 @@ export function clientOf(owner: string): string {
   return slash < 0 ? owner : owner.slice(0, slash);
 }
 
-function keyName({ key, owner }: { readonly key: string; readonly owner: string }): string {
+function describeKey({ key, owner }: { readonly key: string; readonly owner: string }): string {
   return `${displayName(clientOf(owner))}'s key for ${displayName(key)}`;
 }
 
-function message(
+function describeMessage(
   { client, instance, way, text }: EventOf<'sent' | 'delivered' | 'lost'>,
   fate: string,
 ): string {

@@ -8,8 +8,8 @@ import { describeAssumptions } from '../check/guarantee/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { formatSeconds } from './duration.ts';
-import { spellOutNames } from './name.ts';
-import { isMessage, sentenceOf } from './sentence.ts';
+import { replaceIdsWithNames } from './name.ts';
+import { describeEvent, isMessage } from './sentence.ts';
 
 /** The default limit for the number of events in a story. */
 const MAX_LINES = 200;
@@ -40,7 +40,7 @@ export function tellStory(
   { maxLines = MAX_LINES } = {},
 ): readonly StoryLine[] {
   const told = history.events.filter((event) => !isMessage(event));
-  const kept = keepAround(told, verdict.violations, maxLines);
+  const kept = selectEventsNearViolations(told, verdict.violations, maxLines);
   const lines: StoryLine[] = [];
   let skipped = 0;
   for (const [index, event] of told.entries()) {
@@ -50,30 +50,30 @@ export function tellStory(
     }
     pushOmission(lines, skipped, event.at);
     skipped = 0;
-    lines.push({ kind: 'event', atUs: event.at, text: stripControlCharacters(sentenceOf(event)) });
+    lines.push({ kind: 'event', atUs: event.at, text: stripControlCharacters(describeEvent(event)) });
   }
   pushOmission(lines, skipped, told.at(-1)?.at ?? 0);
   const marks = verdict.violations.map(violationLine).sort((a, b) => a.atUs - b.atUs);
-  return merge(lines, marks);
+  return mergeLines(lines, marks);
 }
 
 /** Formats a story for a terminal, with a time at the start of each line. */
-export function writeStory(lines: readonly StoryLine[]): string {
+export function formatStory(lines: readonly StoryLine[]): string {
   return lines
-    .map(({ kind, atUs, text }) => `${formatSeconds(atUs).padStart(12)}  ${SIGNS[kind]} ${text}\n`)
+    .map(({ kind, atUs, text }) => `${formatSeconds(atUs).padStart(12)}  ${LINE_PREFIXES[kind]} ${text}\n`)
     .join('');
 }
 
 /** Describes a violation, and says whether it is a bug in the library or followed a broken assumption. */
 export function explainViolation({ sentence, resource, verdict, broken }: CheckedViolation): string {
-  const what = spellOutNames(sentence, resource);
+  const what = replaceIdsWithNames(sentence, resource);
   if (verdict === 'inside') return `${what} This is a bug: all assumptions held.`;
   const names = describeAssumptions(broken.map((breach) => breach.assumption));
-  const causes = broken.map((breach) => spellOutNames(breach.sentence, resource));
+  const causes = broken.map((breach) => replaceIdsWithNames(breach.sentence, resource));
   return `${what} An assumption was broken first (${names}): ${causes.join(' ')}`;
 }
 
-const SIGNS = { event: ' ', violation: '!', omission: '…' } as const;
+const LINE_PREFIXES = { event: ' ', violation: '!', omission: '…' } as const;
 
 function violationLine(violation: CheckedViolation): StoryLine {
   return {
@@ -92,7 +92,7 @@ function pushOmission(lines: StoryLine[], count: number, atUs: number): void {
  * Chooses the events to show, and returns their indices. If not all fit, it keeps an equal number before and after each
  * of the first violations.
  */
-function keepAround(
+function selectEventsNearViolations(
   events: readonly LabEvent[],
   violations: readonly CheckedViolation[],
   maxLines: number,
@@ -115,7 +115,7 @@ function indexAt(events: readonly LabEvent[], atUs: number): number {
   return index < 0 ? events.length : index;
 }
 
-function merge(lines: readonly StoryLine[], marks: readonly StoryLine[]): readonly StoryLine[] {
+function mergeLines(lines: readonly StoryLine[], marks: readonly StoryLine[]): readonly StoryLine[] {
   const merged: StoryLine[] = [];
   let next = 0;
   for (const line of lines) {

@@ -19,11 +19,11 @@ const COLUMNS = 72;
 /** Limits for the number of rows, of violations listed below them, and of characters in a name. */
 const MAX_ROWS = 40;
 const MAX_LISTED_VIOLATIONS = 10;
-const MAX_NAME = 16;
+const MAX_NAME_LENGTH = 16;
 
 /** A time span to fill with one character. Later spans overwrite earlier ones. */
-interface Paint extends Span {
-  readonly sign: string;
+interface FilledSpan extends Span {
+  readonly fillCharacter: string;
 }
 
 /** Options for `writeTimeline`. */
@@ -56,16 +56,16 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
   const facts = readFacts(history);
   const columns = Math.max(10, options.columns ?? COLUMNS);
   const endUs = pictureEndUs(history, verdict);
-  const scale = new Scale(endUs, columns);
+  const scale = new TimeScale(endUs, columns);
   const { header } = history;
   const { replayCommand: say = replayCommand } = options;
   const rows = [
-    ...header.clients.map((name) => row(name, scale.paint(clientPaint(facts, verdict, name)))),
-    ...header.instances.map((name) => row(name, scale.paint(instancePaint(facts, name)))),
+    ...header.clients.map((name) => formatRow(name, scale.drawRow(clientSpans(facts, verdict, name)))),
+    ...header.instances.map((name) => formatRow(name, scale.drawRow(instanceSpans(facts, name)))),
   ];
-  const broken = row(
+  const broken = formatRow(
     'violation',
-    scale.paint(verdict.violations.map((violation) => ({ ...spanOf(violation), sign: '!' }))),
+    scale.drawRow(verdict.violations.map((violation) => ({ ...spanOf(violation), fillCharacter: '!' }))),
   );
   const hidden = rows.length > MAX_ROWS ? [`… ${rows.length - MAX_ROWS} more rows`] : [];
   return [
@@ -94,58 +94,60 @@ function listViolations({ violations }: Verdict): readonly string[] {
     : lines;
 }
 
-function row(name: string, lane: string): string {
+function formatRow(name: string, lane: string): string {
   // Show the ID next to the display name, because plans and histories refer to clients and servers by ID.
   const label = displayName(name);
   const short = stripControlCharacters(label === name ? name : `${label} (${name})`);
-  const cut = short.length > MAX_NAME ? `${short.slice(0, MAX_NAME - 1)}…` : short;
-  return `${cut.padStart(MAX_NAME)} │${lane}│`;
+  const cut = short.length > MAX_NAME_LENGTH ? `${short.slice(0, MAX_NAME_LENGTH - 1)}…` : short;
+  return `${cut.padStart(MAX_NAME_LENGTH)} │${lane}│`;
 }
 
-function clientPaint(facts: RunFacts, verdict: Verdict, client: string): readonly Paint[] {
-  const { calls, events, holds, pauses, endAt } = facts;
-  const waits = calls.filter(({ asked }) => asked.client === client && asked.kind === 'acquire');
-  const claims = holds.filter((hold) => hold.asked.client === client).flatMap((hold) => hold.claims);
+function clientSpans(facts: RunFacts, verdict: Verdict, client: string): readonly FilledSpan[] {
+  const { calls, events, holds, pauses, endAtUs } = facts;
+  const waits = calls.filter(
+    ({ requestEvent }) => requestEvent.client === client && requestEvent.kind === 'acquire',
+  );
+  const claims = holds.filter((hold) => hold.acquireEvent.client === client).flatMap((hold) => hold.claims);
   const clashes = verdict.violations.filter(
     ({ promise, locks }) => promise === 'exclusion' && locks.some((lock) => clientOf(lock) === client),
   );
   return [
     ...waits.map(
-      (call): Paint => ({
-        fromUs: call.asked.at,
-        untilUs: call.outcome?.at ?? call.killedAt ?? endAt,
-        sign: '·',
+      (call): FilledSpan => ({
+        fromUs: call.requestEvent.at,
+        untilUs: call.outcome?.at ?? call.killedAtUs ?? endAtUs,
+        fillCharacter: '·',
       }),
     ),
-    ...claims.map((span): Paint => ({ ...span, sign: '█' })),
-    ...clashes.map((violation): Paint => ({ ...spanOf(violation), sign: '▓' })),
-    ...(pauses.get(client) ?? []).map((span): Paint => ({ ...span, sign: '░' })),
-    ...events.flatMap((event): readonly Paint[] => {
+    ...claims.map((span): FilledSpan => ({ ...span, fillCharacter: '█' })),
+    ...clashes.map((violation): FilledSpan => ({ ...spanOf(violation), fillCharacter: '▓' })),
+    ...(pauses.get(client) ?? []).map((span): FilledSpan => ({ ...span, fillCharacter: '░' })),
+    ...events.flatMap((event): readonly FilledSpan[] => {
       if ((event.kind !== 'told' && event.kind !== 'kill') || event.client !== client) return [];
-      return [{ fromUs: event.at, untilUs: event.at, sign: event.kind === 'told' ? '▼' : '×' }];
+      return [{ fromUs: event.at, untilUs: event.at, fillCharacter: event.kind === 'told' ? '▼' : '×' }];
     }),
   ];
 }
 
-function instancePaint({ keys, events, endAt }: RunFacts, instance: string): readonly Paint[] {
-  const lives = [...keys.values()].flat().filter((life) => life.instance === instance);
+function instanceSpans({ keyLifetimes, events, endAtUs }: RunFacts, instance: string): readonly FilledSpan[] {
+  const lives = [...keyLifetimes.values()].flat().filter((life) => life.instance === instance);
   const paint = lives.map(
-    ({ fromUs, untilUs, owner }): Paint => ({ fromUs, untilUs, sign: letterOf(owner) }),
+    ({ fromUs, untilUs, owner }): FilledSpan => ({ fromUs, untilUs, fillCharacter: ownerSymbolOf(owner) }),
   );
   let downUs: number | undefined;
   for (const event of events) {
     if (!('instance' in event) || event.instance !== instance) continue;
     if (event.kind === 'crash') downUs = event.at;
     else if ((event.kind === 'back' || event.kind === 'failover') && downUs !== undefined) {
-      paint.push({ fromUs: downUs, untilUs: event.at, sign: '×' });
+      paint.push({ fromUs: downUs, untilUs: event.at, fillCharacter: '×' });
       downUs = undefined;
     }
   }
-  if (downUs !== undefined) paint.push({ fromUs: downUs, untilUs: endAt, sign: '×' });
+  if (downUs !== undefined) paint.push({ fromUs: downUs, untilUs: endAtUs, fillCharacter: '×' });
   return paint;
 }
 
-function letterOf(owner: string): string {
+function ownerSymbolOf(owner: string): string {
   return stripControlCharacters(clientOf(owner)).at(-1) ?? '?';
 }
 
@@ -154,7 +156,7 @@ function spanOf({ atUs, untilUs }: CheckedViolation): Span {
 }
 
 /** Converts times to columns. */
-class Scale {
+class TimeScale {
   readonly #endUs: number;
   readonly #columns: number;
 
@@ -164,12 +166,12 @@ class Scale {
   }
 
   /** Draws one row. A span that is shorter than a column still fills a whole column. */
-  paint(paints: readonly Paint[]): string {
+  drawRow(paints: readonly FilledSpan[]): string {
     const lane = new Array<string>(this.#columns).fill(' ');
-    for (const { fromUs, untilUs, sign } of paints) {
+    for (const { fromUs, untilUs, fillCharacter } of paints) {
       const first = this.#column(fromUs);
       const last = Math.max(first, this.#column(untilUs - 1));
-      for (let column = first; column <= last; column++) lane[column] = sign;
+      for (let column = first; column <= last; column++) lane[column] = fillCharacter;
     }
     return lane.join('');
   }

@@ -12,7 +12,7 @@ export const REPLAY_VARIABLE = 'TIDELOCK_REPLAY';
 /** Holds the path for the HTML report. */
 export const HTML_VARIABLE = 'TIDELOCK_HTML';
 /** The file name that the printed replay command gives to the HTML report. */
-const PICTURE = 'replay.html';
+const REPLAY_REPORT_FILE = 'replay.html';
 
 /** The settings from environment variables. Usually none are set. */
 export interface EnvironmentSettings {
@@ -31,9 +31,9 @@ export function readEnvironment(): EnvironmentSettings {
  * @param caller the function that the test file called, used to find that file in the stack trace
  */
 export function createTestReplayCommand(caller: (...given: never[]) => unknown): ReplayCommand {
-  const command = [runnerCommand(), testFile(caller)].filter((word) => word !== undefined).join(' ');
+  const command = [runnerCommand(), findTestFile(caller)].filter((word) => word !== undefined).join(' ');
   return (token) => {
-    const variables = { [REPLAY_VARIABLE]: token, [HTML_VARIABLE]: PICTURE };
+    const variables = { [REPLAY_VARIABLE]: token, [HTML_VARIABLE]: REPLAY_REPORT_FILE };
     const words = Object.entries(variables).map(([name, value]) =>
       process.platform === 'win32' ? `$env:${name}='${value}';` : `${name}=${value}`,
     );
@@ -46,11 +46,11 @@ function runnerCommand(): string {
   const { VITEST, JEST_WORKER_ID } = process.env;
   if (VITEST !== undefined) return 'npx vitest run';
   if (JEST_WORKER_ID !== undefined) return 'npx jest';
-  return ['node', ...loaders(process.execArgv), '--test'].join(' ');
+  return ['node', ...pickPreloadOptions(process.execArgv), '--test'].join(' ');
 }
 
 /** Picks out the Node options that preload code, such as a TypeScript loader. */
-function loaders(options: readonly string[]): readonly string[] {
+function pickPreloadOptions(options: readonly string[]): readonly string[] {
   const isLoader = (option: string) => /^(--import|--require|-r|--loader)(=|$)/.test(option);
   const isValue = (place: number) => /^(--import|--require|-r|--loader)$/.test(options[place - 1] ?? '');
   return options.filter((option, place) => isLoader(option) || isValue(place));
@@ -60,7 +60,7 @@ function loaders(options: readonly string[]): readonly string[] {
  * Returns the first file in the stack trace that is named like a test. If there is none, returns undefined, and the
  * command runs all tests.
  */
-function testFile(caller: (...given: never[]) => unknown): string | undefined {
+function findTestFile(caller: (...given: never[]) => unknown): string | undefined {
   const here: { stack?: string } = {};
   Error.captureStackTrace(here, caller);
   const files = [...(here.stack ?? '').matchAll(/((?:file:\/\/|\/|[a-z]:\\)[^()]*?):\d+:\d+\)?$/gim)];

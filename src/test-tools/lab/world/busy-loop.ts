@@ -26,10 +26,10 @@ export class BusyLoopGuard {
   }
 
   /** @throws BusyLoop after too many calls in one turn */
-  count(): void {
-    const { turns } = this.#timeline;
-    if (turns !== this.#turn) {
-      this.#turn = turns;
+  countCall(): void {
+    const { turnCount } = this.#timeline;
+    if (turnCount !== this.#turn) {
+      this.#turn = turnCount;
       this.#calls = 0;
     }
     if (++this.#calls > MAX_CALLS_PER_TURN && this.#error === undefined) {

@@ -10,7 +10,7 @@ const MILLION = 1_000_000;
 export const MAX_DRIFT_PPM = 500_000;
 
 export class DriftingClock {
-  #sinceUs = 0;
+  #lastChangeAtUs = 0;
   #readingUs: number;
   #driftPpm = 0;
   #stopped = false;
@@ -22,7 +22,7 @@ export class DriftingClock {
   /** Returns the clock's reading at `trueUs`, which must not be before its last change. */
   readAt(trueUs: number): number {
     if (this.#stopped) return this.#readingUs;
-    const passedUs = trueUs - this.#sinceUs;
+    const passedUs = trueUs - this.#lastChangeAtUs;
     return this.#readingUs + passedUs + Math.floor((passedUs * this.#driftPpm) / MILLION);
   }
 
@@ -33,7 +33,7 @@ export class DriftingClock {
     if (this.readAt(nowUs) >= readingUs) return nowUs;
     if (this.#stopped) return undefined;
     const wantedUs = readingUs - this.#readingUs;
-    let atUs = this.#sinceUs + Math.ceil((wantedUs * MILLION) / (MILLION + this.#driftPpm));
+    let atUs = this.#lastChangeAtUs + Math.ceil((wantedUs * MILLION) / (MILLION + this.#driftPpm));
     // Correct for rounding, which can put the result off by one microsecond.
     if (this.readAt(atUs) < readingUs) atUs += 1;
     else if (this.readAt(atUs - 1) >= readingUs) atUs -= 1;
@@ -67,6 +67,6 @@ export class DriftingClock {
 
   #rebase(nowUs: number): void {
     this.#readingUs = this.readAt(nowUs);
-    this.#sinceUs = nowUs;
+    this.#lastChangeAtUs = nowUs;
   }
 }

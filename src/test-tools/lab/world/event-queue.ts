@@ -4,34 +4,34 @@
  */
 
 /** A scheduled event. Pass it to `cancel` to remove it. */
-export interface PlannedEvent<Owner> {
+export interface ScheduledEvent<Owner> {
   readonly atUs: number;
   readonly owner: Owner;
   readonly action: () => void;
 }
 
-interface Entry<Owner> extends PlannedEvent<Owner> {
-  readonly rank: number;
+interface Entry<Owner> extends ScheduledEvent<Owner> {
+  readonly tieBreaker: number;
   readonly sequence: number;
   /** The entry's index in the heap, or -1 once it has been removed. */
-  place: number;
+  heapIndex: number;
 }
 
 function isBefore<Owner>(left: Entry<Owner>, right: Entry<Owner>): boolean {
   if (left.atUs !== right.atUs) return left.atUs < right.atUs;
-  if (left.rank !== right.rank) return left.rank < right.rank;
+  if (left.tieBreaker !== right.tieBreaker) return left.tieBreaker < right.tieBreaker;
   return left.sequence < right.sequence;
 }
 
 /** A binary heap whose entries know their index, so that cancelling an event takes O(log n). */
 export class EventQueue<Owner> {
   readonly #heap: Entry<Owner>[] = [];
-  readonly #drawRank: () => number;
-  #planned = 0;
+  readonly #randomTieBreaker: () => number;
+  #scheduledCount = 0;
 
   /** @param drawRank breaks ties between simultaneous events; a constant keeps them in insertion order */
   constructor(drawRank: () => number = () => 0) {
-    this.#drawRank = drawRank;
+    this.#randomTieBreaker = drawRank;
   }
 
   get size(): number {
@@ -43,25 +43,32 @@ export class EventQueue<Owner> {
     return this.#heap[0]?.atUs;
   }
 
-  plan(atUs: number, owner: Owner, action: () => void): PlannedEvent<Owner> {
+  schedule(atUs: number, owner: Owner, action: () => void): ScheduledEvent<Owner> {
     if (!Number.isSafeInteger(atUs))
       throw new RangeError(`An event's time must be a whole number of microseconds, got ${atUs}`);
-    const place = this.#heap.length;
-    const entry = { atUs, owner, action, rank: this.#drawRank(), sequence: this.#planned++, place };
+    const heapIndex = this.#heap.length;
+    const entry = {
+      atUs,
+      owner,
+      action,
+      tieBreaker: this.#randomTieBreaker(),
+      sequence: this.#scheduledCount++,
+      heapIndex,
+    };
     this.#heap.push(entry);
     this.#siftUp(entry);
     return entry;
   }
 
   /** Cancels an event. Returns false if it has already run or been cancelled. */
-  cancel(event: PlannedEvent<Owner>): boolean {
-    const place = (event as Entry<Owner>).place;
+  cancel(event: ScheduledEvent<Owner>): boolean {
+    const place = (event as Entry<Owner>).heapIndex;
     if (this.#heap[place] !== event) return false;
     this.#remove(event as Entry<Owner>);
     return true;
   }
 
-  take(): PlannedEvent<Owner> | undefined {
+  takeNext(): ScheduledEvent<Owner> | undefined {
     const first = this.#heap[0];
     if (first !== undefined) this.#remove(first);
     return first;
@@ -70,36 +77,36 @@ export class EventQueue<Owner> {
   #remove(entry: Entry<Owner>): void {
     const last = this.#heap.pop();
     if (last !== undefined && last !== entry) {
-      this.#put(last, entry.place);
+      this.#put(last, entry.heapIndex);
       this.#siftUp(last);
       this.#siftDown(last);
     }
-    entry.place = -1;
+    entry.heapIndex = -1;
   }
 
   #put(entry: Entry<Owner>, place: number): void {
     this.#heap[place] = entry;
-    entry.place = place;
+    entry.heapIndex = place;
   }
 
   #siftUp(entry: Entry<Owner>): void {
-    while (entry.place > 0) {
-      const place = entry.place;
+    while (entry.heapIndex > 0) {
+      const place = entry.heapIndex;
       const parent = this.#heap[(place - 1) >> 1];
       if (parent === undefined || !isBefore(entry, parent)) return;
-      this.#put(entry, parent.place);
+      this.#put(entry, parent.heapIndex);
       this.#put(parent, place);
     }
   }
 
   #siftDown(entry: Entry<Owner>): void {
     for (;;) {
-      const place = entry.place;
+      const place = entry.heapIndex;
       const left = this.#heap[2 * place + 1];
       const right = this.#heap[2 * place + 2];
       const child = left !== undefined && right !== undefined && isBefore(right, left) ? right : left;
       if (child === undefined || !isBefore(child, entry)) return;
-      this.#put(entry, child.place);
+      this.#put(entry, child.heapIndex);
       this.#put(child, place);
     }
   }

@@ -5,10 +5,10 @@
  */
 import { randomHex, type Timer, type World } from '../../../base/world.ts';
 import { DriftingClock } from './drifting-clock.ts';
-import type { PlannedEvent } from './event-queue.ts';
+import type { ScheduledEvent } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 import { removeItem } from './remove-item.ts';
-import type { Owner, Timeline } from './timeline.ts';
+import type { EventOwner, Timeline } from './timeline.ts';
 
 const US_PER_MS = 1000;
 /** Node rounds shorter delays up to one millisecond. */
@@ -31,7 +31,7 @@ export interface Clocks {
   readonly monotonic: DriftingClock;
 }
 
-export function clocksOf({ wallUs, monotonicUs, driftPpm }: ClockSetting): Clocks {
+export function createClocks({ wallUs, monotonicUs, driftPpm }: ClockSetting): Clocks {
   const wall = new DriftingClock(wallUs);
   const monotonic = new DriftingClock(monotonicUs);
   wall.setDrift(driftPpm, 0);
@@ -52,12 +52,12 @@ interface PendingTimer {
   readonly dueUs: number;
   isReferenced: boolean;
   callback: (() => void) | undefined;
-  planned: PlannedEvent<Owner> | undefined;
+  scheduledEvent: ScheduledEvent<EventOwner> | undefined;
 }
 
 type State = 'running' | 'paused' | 'dead';
 
-export class Machine implements World, Owner {
+export class Machine implements World, EventOwner {
   readonly name: string;
   readonly #timeline: Timeline;
   readonly #random: SeededRandom;
@@ -68,9 +68,9 @@ export class Machine implements World, Owner {
    * Timer events have their own `Owner`, which collects them in `#heldTimers` while the machine is paused. That lets
    * them run before the queued messages when the machine resumes, as in Node.
    */
-  readonly #timerOwner: Owner;
-  readonly #heldTimers: PlannedEvent<Owner>[] = [];
-  readonly #held: PlannedEvent<Owner>[] = [];
+  readonly #timerOwner: EventOwner;
+  readonly #heldTimers: ScheduledEvent<EventOwner>[] = [];
+  readonly #heldEvents: ScheduledEvent<EventOwner>[] = [];
   #state: State = 'running';
   /** Called after a clock jumps or changes rate, so that events that depend on it can be rescheduled. */
   onClockChange: (() => void) | undefined;
@@ -85,11 +85,11 @@ export class Machine implements World, Owner {
     this.#random = random;
     this.#wall = clocks.wall;
     this.#monotonic = clocks.monotonic;
-    this.#timerOwner = { name, admits: (event) => this.#admit(event, this.#heldTimers) };
+    this.#timerOwner = { name, admitEvent: (event) => this.#admitOrHold(event, this.#heldTimers) };
   }
 
   /** Creates the process that replaces this one after it has died. It keeps the same clocks. */
-  successor(): Machine {
+  createSuccessor(): Machine {
     const clocks = { wall: this.#wall, monotonic: this.#monotonic };
     this.#monotonic.resume(this.#timeline.nowUs);
     return new Machine(this.#timeline, this.name, { chance: this.#random, clocks });
@@ -127,7 +127,7 @@ export class Machine implements World, Owner {
   }
 
   random(): number {
-    return this.#random.unit();
+    return this.#random.nextFloat();
   }
 
   randomName(bytes: number): string {
@@ -140,11 +140,11 @@ export class Machine implements World, Owner {
     if (this.#state === 'dead') return NO_TIMER;
     const delay = delayMs >= MIN_DELAY_MS && delayMs <= MAX_DELAY_MS ? delayMs : MIN_DELAY_MS;
     const dueUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);
-    const pending: PendingTimer = { dueUs, isReferenced: true, callback, planned: undefined };
+    const pending: PendingTimer = { dueUs, isReferenced: true, callback, scheduledEvent: undefined };
     this.#timers.push(pending);
     this.#scheduleTimer(pending);
     return {
-      cancel: () => this.#drop(pending),
+      cancel: () => this.#removeTimer(pending),
       unref: () => {
         pending.isReferenced = false;
       },
@@ -155,24 +155,24 @@ export class Machine implements World, Owner {
   }
 
   defer(callback: () => void): void {
-    this.after(1, callback);
+    this.scheduleAfter(1, callback);
   }
 
   /** Schedules an external event, such as a message's arrival. The delay is independent of this machine's clocks. */
-  after(delayUs: number, action: () => void): PlannedEvent<Owner> {
-    return this.#timeline.planAt(this.#timeline.nowUs + delayUs, this, action);
+  scheduleAfter(delayUs: number, action: () => void): ScheduledEvent<EventOwner> {
+    return this.#timeline.scheduleAt(this.#timeline.nowUs + delayUs, this, action);
   }
 
   /**
    * Declares that the current event queues no microtasks or `nextTick` callbacks, so those queues needn't be drained.
    * That saves a tenth of the time per event.
    */
-  skipDrain(): void {
-    this.#timeline.skipDrain();
+  skipMicrotaskDrain(): void {
+    this.#timeline.skipMicrotaskDrain();
   }
 
-  admits(event: PlannedEvent<Owner>): boolean {
-    return this.#admit(event, this.#held);
+  admitEvent(event: ScheduledEvent<EventOwner>): boolean {
+    return this.#admitOrHold(event, this.#heldEvents);
   }
 
   /** Holds back all events until `resume`; the clocks continue. */
@@ -184,20 +184,20 @@ export class Machine implements World, Owner {
   resume(): void {
     if (this.#state !== 'paused') return;
     this.#state = 'running';
-    const held = [...this.#heldTimers.splice(0), ...this.#held.splice(0)];
-    held.forEach(({ action }, index) => void this.after(index, action));
+    const held = [...this.#heldTimers.splice(0), ...this.#heldEvents.splice(0)];
+    held.forEach(({ action }, index) => void this.scheduleAfter(index, action));
   }
 
   /** Kills the process and discards its pending events. */
   kill(): void {
     this.#state = 'dead';
-    this.#held.length = 0;
+    this.#heldEvents.length = 0;
     this.#heldTimers.length = 0;
-    for (const pending of [...this.#timers]) this.#drop(pending);
+    for (const pending of [...this.#timers]) this.#removeTimer(pending);
   }
 
   /** Makes the wall clock jump forward or back. */
-  stepWall(byUs: number): void {
+  stepWallClock(byUs: number): void {
     this.#wall.stepBy(byUs, this.#timeline.nowUs);
     this.onClockChange?.();
   }
@@ -223,8 +223,8 @@ export class Machine implements World, Owner {
 
   #rescheduleTimers(): void {
     for (const pending of this.#timers) {
-      if (pending.planned !== undefined && !this.#timeline.cancel(pending.planned)) continue;
-      pending.planned = undefined;
+      if (pending.scheduledEvent !== undefined && !this.#timeline.cancel(pending.scheduledEvent)) continue;
+      pending.scheduledEvent = undefined;
       this.#scheduleTimer(pending);
     }
     this.onClockChange?.();
@@ -233,21 +233,21 @@ export class Machine implements World, Owner {
   #scheduleTimer(pending: PendingTimer): void {
     const atUs = this.#monotonic.timeOfReading(pending.dueUs, this.#timeline.nowUs);
     if (atUs === undefined) return;
-    pending.planned = this.#timeline.planAt(atUs, this.#timerOwner, () => {
+    pending.scheduledEvent = this.#timeline.scheduleAt(atUs, this.#timerOwner, () => {
       const { callback } = pending;
-      this.#drop(pending);
+      this.#removeTimer(pending);
       callback?.();
     });
   }
 
-  #admit(event: PlannedEvent<Owner>, held: PlannedEvent<Owner>[]): boolean {
+  #admitOrHold(event: ScheduledEvent<EventOwner>, held: ScheduledEvent<EventOwner>[]): boolean {
     if (this.#state === 'paused') held.push(event);
     return this.#state === 'running';
   }
 
-  #drop(pending: PendingTimer): void {
+  #removeTimer(pending: PendingTimer): void {
     removeItem(this.#timers, pending);
     pending.callback = undefined;
-    if (pending.planned !== undefined) this.#timeline.cancel(pending.planned);
+    if (pending.scheduledEvent !== undefined) this.#timeline.cancel(pending.scheduledEvent);
   }
 }

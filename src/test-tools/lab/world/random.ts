@@ -12,7 +12,7 @@ function hashOf(label: string): number {
 
 const TWO_32 = 2 ** 32;
 /** How many of the generator's first outputs are discarded, because they depend on only some bits of the seed. */
-const WARM_UP = 12;
+const DISCARDED_OUTPUT_COUNT = 12;
 
 export class SeededRandom {
   #a: number;
@@ -28,7 +28,7 @@ export class SeededRandom {
     this.#a = seed | 0;
     this.#b = Math.floor(seed / TWO_32) | 0;
     this.#c = hashOf(label) | 0;
-    for (let i = 0; i < WARM_UP; i++) this.bits();
+    for (let i = 0; i < DISCARDED_OUTPUT_COUNT; i++) this.nextUint32();
   }
 
   /** An independent generator, which depends only on this seed and the label. */
@@ -37,7 +37,7 @@ export class SeededRandom {
   }
 
   /** 32 random bits, as an unsigned integer. */
-  bits(): number {
+  nextUint32(): number {
     const t = (((this.#a + this.#b) | 0) + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
     this.#a = this.#b ^ (this.#b >>> 9);
@@ -47,17 +47,17 @@ export class SeededRandom {
   }
 
   /** A uniform number in [0, 1). */
-  unit(): number {
-    return this.bits() / TWO_32;
+  nextFloat(): number {
+    return this.nextUint32() / TWO_32;
   }
 
   /** An integer from `min` to `max`, both included. */
-  whole(min: number, max: number): number {
-    return min + Math.floor(this.unit() * (max - min + 1));
+  nextInt(min: number, max: number): number {
+    return min + Math.floor(this.nextFloat() * (max - min + 1));
   }
 
   /** Returns true with the given probability. Always consumes one random number, even if the probability is 0. */
-  happens(share: number): boolean {
-    return this.unit() < share;
+  chance(share: number): boolean {
+    return this.nextFloat() < share;
   }
 }

@@ -3,11 +3,15 @@
  * asynchronous resource, which Node reports to async hooks.
  */
 import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
-import { forgetPromiseHooks, watchPromiseHooks, withoutPromiseHooks } from '../../simulation/promise-hook.ts';
+import {
+  startManagingPromiseHooks,
+  stopManagingPromiseHooks,
+  withoutPromiseHooks,
+} from '../../simulation/promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Async resource types that always complete within the current simulated event, and so never wait for real time. */
-const HARMLESS: ReadonlySet<string> = new Set([
+const IGNORED_RESOURCE_TYPES: ReadonlySet<string> = new Set([
   'PROMISE',
   'TickObject',
   // Windows creates one for every write to a pipe, such as a test runner's. Opening a real connection is still reported.
@@ -18,7 +22,7 @@ const HARMLESS: ReadonlySet<string> = new Set([
  * Marks the async scope in which tidelock's own module loader starts its timers (base/package-loader/code-cache.cjs), so
  * that those timers aren't reported.
  */
-const OWN_WORK = Symbol.for('tidelock.ownWork');
+const INTERNAL_WORK_KEY = Symbol.for('tidelock.ownWork');
 
 /**
  * Called once for each combination of process and resource type.
@@ -29,35 +33,35 @@ export type RealTimeListener = (process: string, kind: string) => void;
 interface Watch {
   readonly timeline: Timeline;
   readonly onFound: RealTimeListener;
-  readonly found: Set<string>;
+  readonly reportedKeys: Set<string>;
 }
 
 /**
  * All simulations share one async hook. If the real-time limit interrupts code inside a hook, Node stops updating its
  * process-wide list of hooks, so a hook created later would never be called.
  */
-const watches = new Set<Watch>();
+const activeWatches = new Set<Watch>();
 const hook = createHook({
   init(_, kind, __, resource) {
     // An AsyncResource created by user code only carries context, and doesn't wait for anything.
-    if (HARMLESS.has(kind) || resource instanceof AsyncResource) return;
-    if (OWN_WORK in executionAsyncResource()) return;
-    for (const watch of watches) checkResource(watch, kind);
+    if (IGNORED_RESOURCE_TYPES.has(kind) || resource instanceof AsyncResource) return;
+    if (INTERNAL_WORK_KEY in executionAsyncResource()) return;
+    for (const watch of activeWatches) checkResource(watch, kind);
   },
 });
 
-function checkResource({ timeline, onFound, found }: Watch, kind: string): void {
-  const owner = timeline.current?.name;
+function checkResource({ timeline, onFound, reportedKeys }: Watch, kind: string): void {
+  const owner = timeline.currentOwner?.name;
   if (owner === undefined || timeline.isInterrupted) return;
   const label = `${owner} ${kind}`;
-  if (found.has(label)) return;
-  found.add(label);
+  if (reportedKeys.has(label)) return;
+  reportedKeys.add(label);
   onFound(owner, kind);
 }
 
 /**
  * AsyncLocalStorage registers its own async hook on first use. If a timeout had already frozen Node's hook list (see
- * `watches`), AsyncLocalStorage would stop working in the host application. Entering a store up front registers that
+ * `activeWatches`), AsyncLocalStorage would stop working in the host application. Entering a store up front registers that
  * hook permanently.
  */
 let hostStorage: AsyncLocalStorage<undefined> | undefined;
@@ -70,16 +74,16 @@ function registerAsyncLocalStorageHook(): void {
 
 /** Watches every turn of a timeline until the returned function is called. */
 export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener): () => void {
-  const watch: Watch = { timeline, onFound, found: new Set() };
-  watches.add(watch);
+  const watch: Watch = { timeline, onFound, reportedKeys: new Set() };
+  activeWatches.add(watch);
   registerAsyncLocalStorageHook();
   hook.enable();
-  watchPromiseHooks();
+  startManagingPromiseHooks();
   return () => {
-    watches.delete(watch);
-    if (watches.size > 0) return;
+    activeWatches.delete(watch);
+    if (activeWatches.size > 0) return;
     hook.disable();
-    forgetPromiseHooks();
+    stopManagingPromiseHooks();
   };
 }
 
@@ -88,6 +92,6 @@ export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener):
  * are turned off for the batch unless they are needed. Call this directly from the event loop.
  */
 export function runWatched(turns: () => void): void {
-  if (watches.size === 0) turns();
+  if (activeWatches.size === 0) turns();
   else withoutPromiseHooks(turns);
 }

@@ -5,31 +5,31 @@
  * owner decides whether it may run now.
  */
 
-import { EventQueue, type PlannedEvent } from './event-queue.ts';
+import { EventQueue, type ScheduledEvent } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 
 /** The machine or other party on whose behalf an event runs. */
-export interface Owner {
+export interface EventOwner {
   readonly name: string;
   /** Returns whether the event may run now. If not, a paused owner keeps it for later and a dead one drops it. */
-  admits(event: PlannedEvent<Owner>): boolean;
+  admitEvent(event: ScheduledEvent<EventOwner>): boolean;
 }
 
 /** The owner of events that belong to no machine, such as faults. */
-const EXTERNAL: Owner = { name: 'environment', admits: () => true };
+const EXTERNAL_OWNER: EventOwner = { name: 'environment', admitEvent: () => true };
 
 /** How an error was thrown. */
-export type ThrownKind = 'threw' | 'unhandled-rejection';
+export type UncaughtErrorKind = 'threw' | 'unhandled-rejection';
 
 /** Called for an error that nothing has caught, with the owner of the turn. */
-export type ThrownListener = (owner: Owner, error: unknown, kind: ThrownKind) => void;
+export type UncaughtErrorListener = (owner: EventOwner, error: unknown, kind: UncaughtErrorKind) => void;
 
 export class Timeline {
-  readonly #queue: EventQueue<Owner>;
+  readonly #queue: EventQueue<EventOwner>;
   #nowUs = 0;
-  #turns = 0;
-  #current: Owner | undefined;
-  #skipsDrain = false;
+  #turnCount = 0;
+  #currentOwner: EventOwner | undefined;
+  #skipsMicrotaskDrain = false;
   #failure: { readonly error: unknown } | undefined;
   /**
    * Whether an uncaught error has escaped to Node. Node then runs the event's remaining microtasks itself, and `drive`
@@ -37,11 +37,11 @@ export class Timeline {
    */
   isInterrupted = false;
   /** Called for uncaught errors; without it, an uncaught error ends the run. */
-  onThrown: ThrownListener | undefined;
+  onUncaughtError: UncaughtErrorListener | undefined;
 
   /** @param random the random number generator that decides the order of simultaneous events */
   constructor(random: SeededRandom) {
-    this.#queue = new EventQueue(() => random.bits());
+    this.#queue = new EventQueue(() => random.nextUint32());
   }
 
   /** The simulated time since the start of the run. */
@@ -50,83 +50,84 @@ export class Timeline {
   }
 
   /** The number of events that have run. */
-  get turns(): number {
-    return this.#turns;
+  get turnCount(): number {
+    return this.#turnCount;
   }
 
   /** The owner of the current turn; undefined between turns. */
-  get current(): Owner | undefined {
-    return this.#current;
+  get currentOwner(): EventOwner | undefined {
+    return this.#currentOwner;
   }
 
-  planAt(atUs: number, owner: Owner, action: () => void): PlannedEvent<Owner> {
-    return this.#queue.plan(Math.max(atUs, this.#nowUs), owner, action);
+  scheduleAt(atUs: number, owner: EventOwner, action: () => void): ScheduledEvent<EventOwner> {
+    return this.#queue.schedule(Math.max(atUs, this.#nowUs), owner, action);
   }
 
   /** Schedules an event that belongs to no machine, such as a fault. */
-  planExternal(atUs: number, action: () => void): PlannedEvent<Owner> {
-    return this.planAt(atUs, EXTERNAL, action);
+  scheduleExternal(atUs: number, action: () => void): ScheduledEvent<EventOwner> {
+    return this.scheduleAt(atUs, EXTERNAL_OWNER, action);
   }
 
-  cancel(event: PlannedEvent<Owner>): boolean {
+  cancel(event: ScheduledEvent<EventOwner>): boolean {
     return this.#queue.cancel(event);
   }
 
   /**
    * Runs the next event that is due by `untilUs`. If there is none, advances the time to `untilUs` and returns false.
    */
-  step(untilUs: number): boolean {
+  runNextEvent(untilUs: number): boolean {
     const nextAtUs = this.#queue.nextAtUs;
     if (nextAtUs === undefined || nextAtUs > untilUs) {
       this.#nowUs = Math.max(this.#nowUs, untilUs);
       return false;
     }
-    const event = this.#queue.take() as PlannedEvent<Owner>;
+    const event = this.#queue.takeNext() as ScheduledEvent<EventOwner>;
     this.#nowUs = event.atUs;
-    if (!event.owner.admits(event)) return true;
-    this.#turns++;
-    this.#current = event.owner;
+    if (!event.owner.admitEvent(event)) return true;
+    this.#turnCount++;
+    this.#currentOwner = event.owner;
     try {
       event.action();
     } catch (error) {
-      this.blame(error);
+      this.reportUncaughtError(error);
     }
     return true;
   }
 
   get isInTurn(): boolean {
-    return this.#current !== undefined;
+    return this.#currentOwner !== undefined;
   }
 
   /** Runs the lab's own work in the middle of a turn, without attributing it to the turn's owner. */
-  aside<Result>(act: () => Result): Result {
-    const current = this.#current;
-    this.#current = undefined;
+  runWithoutOwner<Result>(act: () => Result): Result {
+    const current = this.#currentOwner;
+    this.#currentOwner = undefined;
     try {
       return act();
     } finally {
-      this.#current = current;
+      this.#currentOwner = current;
     }
   }
 
   /** Declares that this turn has queued no microtasks or ticks, so the next turn can start without draining them. */
-  skipDrain(): void {
-    this.#skipsDrain = true;
+  skipMicrotaskDrain(): void {
+    this.#skipsMicrotaskDrain = true;
   }
 
-  get skipsDrain(): boolean {
-    return this.#skipsDrain;
+  get skipsMicrotaskDrain(): boolean {
+    return this.#skipsMicrotaskDrain;
   }
 
   /** To be called when all microtasks and ticks of a turn have run. */
   endTurn(): void {
-    this.#current = undefined;
-    this.#skipsDrain = false;
+    this.#currentOwner = undefined;
+    this.#skipsMicrotaskDrain = false;
   }
 
   /** Reports an uncaught error, which is attributed to the owner of the current turn. */
-  blame(error: unknown, kind: ThrownKind = 'threw'): void {
-    if (this.onThrown !== undefined && this.#current !== undefined) this.onThrown(this.#current, error, kind);
+  reportUncaughtError(error: unknown, kind: UncaughtErrorKind = 'threw'): void {
+    if (this.onUncaughtError !== undefined && this.#currentOwner !== undefined)
+      this.onUncaughtError(this.#currentOwner, error, kind);
     else this.#failure ??= { error };
   }
 

@@ -5,44 +5,44 @@
  */
 import { RealWorld } from '../../../base/world.ts';
 import { runWatched } from './real-time-watch.ts';
-import { isTimeLimit, withinTime } from './time-limit.ts';
+import { isTimeoutError, runWithTimeout } from './time-limit.ts';
 import type { Timeline } from './timeline.ts';
 
-const REAL = new RealWorld();
+const REAL_WORLD = new RealWorld();
 /**
  * The number of simulated events (turns) to run before yielding to the real event loop, so that the process stays
  * responsive.
  */
-const TURNS_PER_ROUND = 512;
+const TURNS_PER_BATCH = 512;
 /**
- * Replaces TURNS_PER_ROUND when a time limit is set. The batches are larger because the limit is armed once per batch,
+ * Replaces TURNS_PER_BATCH when a time limit is set. The batches are larger because the limit is armed once per batch,
  * and arming it costs as much as running 50 simulated events.
  */
-const LIMITED_TURNS_PER_ROUND = 16_384;
+const TURNS_PER_TIMED_BATCH = 16_384;
 /**
  * The real clock is read only once per this many simulated events, because one read costs a tenth as much as an event.
  */
 const TURNS_PER_CLOCK_READ = 16;
 /** The default depth of stack traces: enough to show where an error was thrown. */
-const FRAMES = 1;
+const DEFAULT_STACK_TRACE_LIMIT = 1;
 /**
  * Yield to the event loop after this fraction of the time limit, so that only a single very long event can reach the
  * limit.
  */
-const ROUND_SHARE = 0.02;
+const BATCH_TIME_LIMIT_FRACTION = 0.02;
 
 /** Node's function that runs all ticks and microtasks; internal, but unchanged since Node 11. */
-function findDrain(): (() => void) | undefined {
+function findTickCallback(): (() => void) | undefined {
   const { _tickCallback: drain } = process as unknown as { _tickCallback?: () => void };
   return typeof drain === 'function' ? () => drain.call(process) : undefined;
 }
 
-export interface DriveOptions {
+export interface RunTimelineOptions {
   readonly untilUs: number;
   /** Called after each simulated event. Return true to end the run early. */
   readonly isOver?: () => boolean;
   /** Runs each simulated event in its own event loop iteration, as if `process._tickCallback` didn't exist. */
-  readonly onLoop?: boolean;
+  readonly usesEventLoop?: boolean;
   /**
    * Interrupts a simulated event after this much real time, and reports an error to the process that owns the event.
    * Requires `process._tickCallback`.
@@ -57,14 +57,14 @@ export interface DriveOptions {
 }
 
 /**
- * Runs the timeline until `untilUs`, or until `isOver` returns true. Rejects with any uncaught error that has no
+ * Runs the timeline until `untilUs`, or until `isRunFinished` returns true. Rejects with any uncaught error that has no
  * listener. Calls must not overlap, because all uncaught errors in the process are attributed to the running
  * simulation.
  */
-export async function drive(timeline: Timeline, options: DriveOptions): Promise<void> {
+export async function runTimeline(timeline: Timeline, options: RunTimelineOptions): Promise<void> {
   const stopCapture = captureErrors(timeline);
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = options.frames ?? FRAMES;
+  Error.stackTraceLimit = options.frames ?? DEFAULT_STACK_TRACE_LIMIT;
   try {
     await runBatches(timeline, options);
   } finally {
@@ -78,12 +78,12 @@ function captureErrors(timeline: Timeline): () => void {
   const blame = (error: unknown) => {
     timeline.isInterrupted = true;
     // If the time limit fires between two events, no simulated process caused it, so ignore it.
-    if (timeline.isInTurn || !isTimeLimit(error)) timeline.blame(error);
+    if (timeline.isInTurn || !isTimeoutError(error)) timeline.reportUncaughtError(error);
   };
   if (mayCapture) process.setUncaughtExceptionCaptureCallback(blame);
   const hosts = process.listeners('unhandledRejection');
   process.removeAllListeners('unhandledRejection');
-  process.on('unhandledRejection', (reason) => timeline.blame(reason, 'unhandled-rejection'));
+  process.on('unhandledRejection', (reason) => timeline.reportUncaughtError(reason, 'unhandled-rejection'));
   return () => {
     if (mayCapture) process.setUncaughtExceptionCaptureCallback(null);
     process.removeAllListeners('unhandledRejection');
@@ -91,19 +91,20 @@ function captureErrors(timeline: Timeline): () => void {
   };
 }
 
-function runBatches(timeline: Timeline, options: DriveOptions): Promise<void> {
-  const inner = options.onLoop === true ? undefined : findDrain();
+function runBatches(timeline: Timeline, options: RunTimelineOptions): Promise<void> {
+  const inner = options.usesEventLoop === true ? undefined : findTickCallback();
   const { limitMs } = options;
   return new Promise<void>((resolve) => {
     const round = () => {
       // Schedule the next batch of events first, because an error in a `nextTick` callback aborts this batch. That
       // error must reach Node uncaught, so that Node can unwind its own async context stack.
-      const next = timeline.aside(() => setImmediate(round));
+      const next = timeline.runWithoutOwner(() => setImmediate(round));
       let goesOn = true;
       const turns = () => {
-        goesOn = inner === undefined ? turnOnLoop(timeline, options) : runTurns(timeline, options, inner);
+        goesOn =
+          inner === undefined ? runTurnOnEventLoop(timeline, options) : runTurns(timeline, options, inner);
       };
-      runWatched(limitMs === undefined || inner === undefined ? turns : () => withinTime(limitMs, turns));
+      runWatched(limitMs === undefined || inner === undefined ? turns : () => runWithTimeout(limitMs, turns));
       if (goesOn) return;
       clearImmediate(next);
       resolve();
@@ -118,18 +119,20 @@ function runBatches(timeline: Timeline, options: DriveOptions): Promise<void> {
  * Runs a batch of simulated events (turns), and drains the microtask and `nextTick` queues after each one. Returns
  * false when the run is over.
  */
-function runTurns(timeline: Timeline, options: DriveOptions, drain: () => void): boolean {
+function runTurns(timeline: Timeline, options: RunTimelineOptions, drain: () => void): boolean {
   // An earlier turn may have thrown an error before all its microtasks had run.
   timeline.isInterrupted = false;
   if (timeline.isInTurn) drain();
   timeline.endTurn();
   const { limitMs } = options;
-  const max = limitMs === undefined ? TURNS_PER_ROUND : LIMITED_TURNS_PER_ROUND;
-  const untilMs = REAL.monotonicMs() + (limitMs ?? Number.POSITIVE_INFINITY) * ROUND_SHARE;
+  const max = limitMs === undefined ? TURNS_PER_BATCH : TURNS_PER_TIMED_BATCH;
+  const untilMs =
+    REAL_WORLD.monotonicMs() + (limitMs ?? Number.POSITIVE_INFINITY) * BATCH_TIME_LIMIT_FRACTION;
   for (let i = 0; i < max; i++) {
-    if (limitMs !== undefined && i % TURNS_PER_CLOCK_READ === 0 && REAL.monotonicMs() >= untilMs) return true;
-    if (isOver(timeline, options) || !timeline.step(options.untilUs)) return false;
-    if (!timeline.skipsDrain) drain();
+    if (limitMs !== undefined && i % TURNS_PER_CLOCK_READ === 0 && REAL_WORLD.monotonicMs() >= untilMs)
+      return true;
+    if (isRunFinished(timeline, options) || !timeline.runNextEvent(options.untilUs)) return false;
+    if (!timeline.skipsMicrotaskDrain) drain();
     timeline.endTurn();
   }
   return true;
@@ -139,12 +142,12 @@ function runTurns(timeline: Timeline, options: DriveOptions, drain: () => void):
  * Runs one simulated event (a turn), and leaves its microtasks and `nextTick` callbacks to the real event loop. Returns
  * false when the run is over.
  */
-function turnOnLoop(timeline: Timeline, options: DriveOptions): boolean {
+function runTurnOnEventLoop(timeline: Timeline, options: RunTimelineOptions): boolean {
   timeline.isInterrupted = false;
   timeline.endTurn();
-  return !isOver(timeline, options) && timeline.step(options.untilUs);
+  return !isRunFinished(timeline, options) && timeline.runNextEvent(options.untilUs);
 }
 
-function isOver(timeline: Timeline, options: DriveOptions): boolean {
+function isRunFinished(timeline: Timeline, options: RunTimelineOptions): boolean {
   return timeline.failure !== undefined || options.isOver?.() === true;
 }

@@ -1,43 +1,43 @@
 /** Turns what a caller returns or throws into strings that can be compared between schedules. */
 import { isError } from '../../../base/error.ts';
 import type { CallOutcome } from '../runtime/actor.ts';
-import { isPlainObject, OpaqueValue, showValue, showValueExactly } from '../runtime/value-text.ts';
+import { formatValue, formatValueExactly, isPlainObject, OpaqueValueError } from '../runtime/value-text.ts';
 
 /** The HTTP statuses which mean that a call was refused and did nothing: Conflict, Locked and Too Many Requests. */
 const REFUSAL_STATUSES: ReadonlySet<unknown> = new Set([409, 423, 429]);
 /** Errors that JavaScript throws when code meets a value that it didn't expect. No code refuses a call with them. */
-const BUGS: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'SyntaxError']);
+const PROGRAMMING_ERROR_NAMES: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'SyntaxError']);
 /** The errors of node-redis and ioredis for a second `connect()`. */
-const SECOND_CONNECT = /^(Socket already opened|Redis is already connecting\/connected)$/;
+const ALREADY_CONNECTED_PATTERN = /^(Socket already opened|Redis is already connecting\/connected)$/;
 /** Matches the headers that only repeat the body, or that describe the connection or the time. */
-const IGNORED_HEADER =
+const IGNORED_HEADER_PATTERN =
   /^(content-length: |etag: W\/|(connection|keep-alive|date|age|expires|last-modified|retry-after|server-timing|x-response-time): )/;
 /** How deep arrays and objects are searched for HTTP responses. */
 const MAX_DEPTH = 3;
 
-/** The headers of a result's HTTP responses by name, or the message of an error under `ERROR`. */
-export type Details = Readonly<Record<string, string>>;
+/** The headers of a result's HTTP responses by name, or the message of an error under `ERROR_MESSAGE_KEY`. */
+export type ResultDetails = Readonly<Record<string, string>>;
 
-export const ERROR = 'error message';
+export const ERROR_MESSAGE_KEY = 'error message';
 
 export class CallResult {
   readonly value: unknown;
   readonly text: string;
-  readonly headers: Details;
+  readonly headers: ResultDetails;
   readonly isResponse: boolean;
   /** Describes the part of the value that can't be compared, such as a stream, if there is one. */
-  readonly opaquePart: string | undefined;
+  readonly uncomparablePart: string | undefined;
 
-  private constructor(value: unknown, comparable: unknown, headers: Details) {
+  private constructor(value: unknown, comparable: unknown, headers: ResultDetails) {
     this.value = value;
     this.headers = headers;
     this.isResponse = comparable instanceof HttpResult;
     try {
-      this.text = comparable instanceof HttpResult ? comparable.toJSON() : showValueExactly(comparable);
+      this.text = comparable instanceof HttpResult ? comparable.toJSON() : formatValueExactly(comparable);
     } catch (error) {
-      if (!(error instanceof OpaqueValue)) throw error;
-      this.text = typeof value === 'function' ? 'a function' : showValue(comparable);
-      this.opaquePart = error.message;
+      if (!(error instanceof OpaqueValueError)) throw error;
+      this.text = typeof value === 'function' ? 'a function' : formatValue(comparable);
+      this.uncomparablePart = error.message;
     }
   }
 
@@ -98,7 +98,7 @@ function addHeaders(source: object, headers: Record<string, string>): void {
   for (const [key, values] of entries)
     for (const value of [values].flat().map(String)) {
       const name = String(key).toLowerCase();
-      if (IGNORED_HEADER.test(`${name}: ${value}`)) continue;
+      if (IGNORED_HEADER_PATTERN.test(`${name}: ${value}`)) continue;
       // The attributes of a cookie contain the time at which it expires.
       const text = name === 'set-cookie' ? value.replace(/;.*/, '') : value;
       headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}, ${text}` : text;
@@ -111,8 +111,8 @@ async function readBody(response: AnyResponse): Promise<string | undefined> {
     return response.bodyUsed ? '' : response.clone().text();
   if (typeof text === 'string') return text;
   if (typeof body === 'string') return body;
-  if ('data' in response) return showValue(response.data);
-  return 'body' in response ? showValue(body) : undefined;
+  if ('data' in response) return formatValue(response.data);
+  return 'body' in response ? formatValue(body) : undefined;
 }
 
 function readStatus(value: unknown): unknown {
@@ -121,11 +121,11 @@ function readStatus(value: unknown): unknown {
 }
 
 /** `declared` if a result means "I did nothing, try again" by definition, and `guessed` if it only may. */
-export type Refusal = 'declared' | 'guessed' | undefined;
+export type RefusalKind = 'declared' | 'guessed' | undefined;
 
 /** @param refused the user's option, which receives what the caller returned or threw */
-export function classifyRefusal(ending: CallOutcome, refused?: (result: unknown) => unknown): Refusal {
-  if (findBug(ending) !== undefined) return undefined;
+export function classifyRefusal(ending: CallOutcome, refused?: (result: unknown) => unknown): RefusalKind {
+  if (findProgrammingError(ending) !== undefined) return undefined;
   const value = ending.kind === 'threw' ? ending.error : (ending.value as CallResult).value;
   // These properties belong to the result of `tryUsing` and to `LockUnavailable`.
   const { ran, isContention } = Object(value) as { readonly ran?: unknown; readonly isContention?: unknown };
@@ -141,11 +141,14 @@ export function classifyRefusal(ending: CallOutcome, refused?: (result: unknown)
 }
 
 /** Returns the name of the error that a caller threw, if that error can only be a programming mistake. */
-export function findBug(ending: CallOutcome): string | undefined {
+export function findProgrammingError(ending: CallOutcome): string | undefined {
   if (ending.kind !== 'threw' || !isError(ending.error)) return undefined;
   const { name, message } = ending.error;
   // `fetch` reports network errors, such as an injected lost reply, as a TypeError.
-  return (BUGS.has(name) && message !== 'fetch failed') || SECOND_CONNECT.test(message) ? name : undefined;
+  return (PROGRAMMING_ERROR_NAMES.has(name) && message !== 'fetch failed') ||
+    ALREADY_CONNECTED_PATTERN.test(message)
+    ? name
+    : undefined;
 }
 
 /** Whether a caller threw, or returned something with a status of 500 or above. */
@@ -162,5 +165,5 @@ export function describeCallOutcome(ending: CallOutcome): string {
 }
 
 export function describeThrown(error: unknown): string {
-  return isError(error) ? `${error.name}: ${error.message}` : showValue(error);
+  return isError(error) ? `${error.name}: ${error.message}` : formatValue(error);
 }

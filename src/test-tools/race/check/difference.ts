@@ -1,11 +1,16 @@
 /** Lists how the data, rows and writes of two outcomes differ. */
-import type { Value } from '../redis/final-data.ts';
+import type { KeySnapshot } from '../redis/final-data.ts';
 import type { Outcome } from './outcome.ts';
 
-const MISSING: Value = { text: undefined, expiresAtMs: undefined };
+const MISSING_VALUE: KeySnapshot = { text: undefined, expiresAtMs: undefined };
 
 export type Difference =
-  | { readonly kind: 'key'; readonly name: string; readonly actual: Value; readonly expected: Value }
+  | {
+      readonly kind: 'key';
+      readonly name: string;
+      readonly actual: KeySnapshot;
+      readonly expected: KeySnapshot;
+    }
   /** The rows of a table that only this outcome has, and those that only the serial one has. */
   | {
       readonly kind: 'rows';
@@ -18,7 +23,7 @@ export type Difference =
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
-    const [actual, expected] = [own.data.get(name) ?? MISSING, serial.data.get(name) ?? MISSING];
+    const [actual, expected] = [own.data.get(name) ?? MISSING_VALUE, serial.data.get(name) ?? MISSING_VALUE];
     if (actual.text !== expected.text || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
@@ -31,7 +36,7 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
   return differences;
 }
 
-export function hasTtl({ expiresAtMs }: Value): boolean {
+export function hasTtl({ expiresAtMs }: KeySnapshot): boolean {
   return expiresAtMs !== undefined;
 }
 

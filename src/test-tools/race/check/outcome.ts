@@ -1,17 +1,17 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
 import type { RowChange } from '../database/row-changes.ts';
-import { type FinalData, readFinalData, type Value } from '../redis/final-data.ts';
+import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
 import type { Actor, Write } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import {
   type CallResult,
   classifyRefusal,
-  type Details,
   describeThrown,
-  ERROR,
-  findBug,
-  type Refusal,
+  ERROR_MESSAGE_KEY,
+  findProgrammingError,
+  type RefusalKind,
+  type ResultDetails,
 } from './call-result.ts';
 
 export interface Outcome {
@@ -20,8 +20,8 @@ export interface Outcome {
    * hasn't finished, has crashed, or runs in the background.
    */
   readonly results: readonly (string | undefined)[];
-  readonly details: readonly Details[];
-  readonly refusals: readonly Refusal[];
+  readonly resultDetails: readonly ResultDetails[];
+  readonly refusals: readonly RefusalKind[];
   readonly data: FinalData;
   readonly rows: readonly RowChange[];
   /** The published messages, and the calls to objects in the `steps` option that changed something. */
@@ -32,14 +32,14 @@ export interface Outcome {
   /** Whether a call began while an earlier one still had a timer pending. */
   readonly overlapsTimer: boolean;
   /** The times at which the virtual clock has stood, in milliseconds since the start. */
-  readonly instants: readonly number[];
+  readonly clockTimesMs: readonly number[];
   /** Returns everything that `setup` (-1) and each caller sent, to work out who generated a random ID. */
-  readonly sent: () => readonly (readonly [caller: number, text: string])[];
+  readonly listSentTexts: () => readonly (readonly [caller: number, text: string])[];
 }
 
 export async function captureOutcome(
   execution: Execution,
-  { host, databases, stage }: Sandbox,
+  { host, databases, runtime }: Sandbox,
   refused: ((result: unknown) => unknown) | undefined,
 ): Promise<Outcome> {
   const { actors, events } = execution;
@@ -49,21 +49,21 @@ export async function captureOutcome(
   const calls = actors
     .flatMap((actor) => actor.writes)
     .filter(({ kind }) => kind !== 'query' || !databases.showsAllWrites);
-  const { seeded } = stage;
+  const { seeded } = runtime;
   return {
     results: actors.map(resultText),
-    details: actors.map(readDetails),
+    resultDetails: actors.map(readDetails),
     refusals: actors.map((actor) =>
-      actor.ending && resultText(actor) ? classifyRefusal(actor.ending, refused) : undefined,
+      actor.callOutcome && resultText(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
     ),
     data: readFinalData(host.server),
     rows,
-    writes: [...calls, ...host.server.messages],
+    writes: [...calls, ...host.server.publishedMessages],
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,
     overlapsTimer: execution.overlapsTimer,
-    instants: [...execution.instants],
-    sent: () => [
+    clockTimesMs: [...execution.clockTimesMs],
+    listSentTexts: () => [
       ...seeded.map((describe) => [-1, describe()] as const),
       ...steps.flatMap(({ actor, operations }) =>
         operations.map((each) => [actor.index, each.describe({ isVerbatim: true })] as const),
@@ -72,31 +72,31 @@ export async function captureOutcome(
   };
 }
 
-function resultText({ ending, hasCrashed, role }: Actor): string | undefined {
-  if (ending === undefined || hasCrashed || role === 'background') return undefined;
-  return ending.kind === 'threw'
-    ? `throws ${findBug(ending) ?? ''}`.trim()
-    : (ending.value as CallResult).text;
+function resultText({ callOutcome, hasCrashed, role }: Actor): string | undefined {
+  if (callOutcome === undefined || hasCrashed || role === 'background') return undefined;
+  return callOutcome.kind === 'threw'
+    ? `throws ${findProgrammingError(callOutcome) ?? ''}`.trim()
+    : (callOutcome.value as CallResult).text;
 }
 
-function readDetails({ ending }: Actor): Details {
-  if (ending === undefined) return {};
-  return ending.kind === 'threw'
-    ? { [ERROR]: describeThrown(ending.error) }
-    : (ending.value as CallResult).headers;
+function readDetails({ callOutcome }: Actor): ResultDetails {
+  if (callOutcome === undefined) return {};
+  return callOutcome.kind === 'threw'
+    ? { [ERROR_MESSAGE_KEY]: describeThrown(callOutcome.error) }
+    : (callOutcome.value as CallResult).headers;
 }
 
 /** Applies a function to every value in an outcome. `location` names the key, column or header that contains the value. */
-export function mapTexts(outcome: Outcome, map: (text: string, location: string) => string): Outcome {
-  const mapValues = (values: Details, prefix: string) =>
+export function mapOutcomeValues(outcome: Outcome, map: (text: string, location: string) => string): Outcome {
+  const mapValues = (values: ResultDetails, prefix: string) =>
     Object.fromEntries(Object.entries(values).map(([name, text]) => [name, map(text, prefix + name)]));
   const keys = [...outcome.data].map(([name, value]) => ({
     name: map(name, 'key'),
     value: mapValue(value, (text) => map(text, name)),
   }));
-  const data = new Map<string, Value>();
+  const data = new Map<string, KeySnapshot>();
   // Two keys may have the same name now. They are told apart by their values.
-  for (const { name, value } of keys.sort((a, b) => compare(a.value.text, b.value.text))) {
+  for (const { name, value } of keys.sort((a, b) => compareStrings(a.value.text, b.value.text))) {
     let unique = name;
     while (data.has(unique)) unique += "'";
     data.set(unique, value);
@@ -104,7 +104,7 @@ export function mapTexts(outcome: Outcome, map: (text: string, location: string)
   return {
     ...outcome,
     results: outcome.results.map((text) => text && map(text, 'result')),
-    details: outcome.details.map((details) => mapValues(details, '')),
+    resultDetails: outcome.resultDetails.map((details) => mapValues(details, '')),
     writes: outcome.writes.map((write) => ({ ...write, text: map(write.text, 'write') })),
     data,
     rows: outcome.rows.map((row) => ({ ...row, values: mapValues(row.values, `${row.table}.`) })),
@@ -112,21 +112,21 @@ export function mapTexts(outcome: Outcome, map: (text: string, location: string)
 }
 
 /** Sorts the members of a set or hash again if they have changed, because their order may depend on what was masked. */
-function mapValue(value: Value, map: (text: string) => string): Value {
+function mapValue(value: KeySnapshot, map: (text: string) => string): KeySnapshot {
   if (value.members === undefined) return { ...value, text: value.text && map(value.text) };
   const members = value.members.map(map);
   if (members.every((member, at) => member === value.members?.[at])) return value;
   return { ...value, members: members.sort(), text: `{${members.join(', ')}}` };
 }
 
-function compare(one = '', other = ''): number {
+function compareStrings(one = '', other = ''): number {
   return Number(one > other) - Number(one < other);
 }
 
 /** Lists the values in an outcome, each with its place. */
-export function listTexts(outcome: Outcome): readonly (readonly [text: string, place: string])[] {
+export function listOutcomeValues(outcome: Outcome): readonly (readonly [text: string, place: string])[] {
   const texts: [string, string][] = [];
-  mapTexts(outcome, (text, location) => {
+  mapOutcomeValues(outcome, (text, location) => {
     texts.push([text, location]);
     return text;
   });

@@ -7,14 +7,14 @@
  * to retry draws more numbers, and so gets another ID than in a serial execution. For them, the second run has other seeds.
  */
 import { callerLetter } from '../runtime/actor.ts';
-import { listTexts, mapTexts, type Outcome } from './outcome.ts';
+import { listOutcomeValues, mapOutcomeValues, type Outcome } from './outcome.ts';
 
-const WORD = /[\w-]+/g;
+const WORD_PATTERN = /[\w-]+/g;
 /** Matches words that are taken for random even if the other run has none of the same length, as in Base64. */
-const LONG_ID = /^(?=.*\d).{8}|.{16}/;
-const NUMBERED = /^(\D*)(\d+)$/;
+const LONG_ID_PATTERN = /^(?=.*\d).{8}|.{16}/;
+const NUMBER_SUFFIX_PATTERN = /^(\D*)(\d+)$/;
 /** Matches a seeded word that may be an amount or a choice, whose exact value matters. */
-const VALUE = /^([\d-]+|.{1,5})$/;
+const SIGNIFICANT_VALUE_PATTERN = /^([\d-]+|.{1,5})$/;
 /** A short number that changes by no more than this between two runs is a counter that `setup` didn't reset. */
 const MAX_COUNTER_STEP = 100;
 
@@ -24,75 +24,80 @@ interface Occurrence {
   readonly position: string;
 }
 
-export class RandomNames {
+export class RandomIdMasker {
   /** Explains a guess: a short number that keeps changing may be a random code, or state that `setup` didn't reset. */
-  gap: string | undefined;
-  readonly #positions = new Set<string>();
+  incompleteReason: string | undefined;
+  readonly #randomPositions = new Set<string>();
   /** Words that appeared in both runs of a schedule, and so aren't random. */
-  readonly #stable = new Set(['true', 'false', 'null']);
+  readonly #stableWords = new Set(['true', 'false', 'null']);
 
   get isInUse(): boolean {
-    return this.#positions.size > 0;
+    return this.#randomPositions.size > 0;
   }
 
   /** Whether the outcomes have words that only a second run can classify. */
   hasNewWords(outcomes: readonly Outcome[]): boolean {
-    const all = this.#listUnstable(outcomes);
-    const random = this.#findRandom(all);
+    const all = this.#listUnstableWords(outcomes);
+    const random = this.#findRandomWords(all);
     return all.some(({ word }) => !random.has(word));
   }
 
   /** Compares the outcomes of two runs of one schedule. Returns whether it found a new position of IDs. */
   learn(first: readonly Outcome[], second: readonly Outcome[], { isReseeded = false } = {}): boolean {
-    const { size } = this.#positions;
-    const others = new Set(this.#listUnstable(second).map(({ word }) => word));
-    for (const { word } of this.#listUnstable(first)) if (others.has(word)) this.#stable.add(word);
+    const { size } = this.#randomPositions;
+    const others = new Set(this.#listUnstableWords(second).map(({ word }) => word));
+    for (const { word } of this.#listUnstableWords(first)) if (others.has(word)) this.#stableWords.add(word);
     const listCandidates = (own: readonly Outcome[], other: readonly Outcome[]) => {
-      const parts = new Set(this.#listUnstable(other).flatMap(({ word }) => listDataParts(word)));
+      const parts = new Set(this.#listUnstableWords(other).flatMap(({ word }) => listDataParts(word)));
       const hasData = (word: string) =>
-        VALUE.test(word) || listDataParts(word).some((part) => parts.has(part));
-      return this.#listUnstable(own).filter(({ word }) => !(isReseeded && hasData(word)));
+        SIGNIFICANT_VALUE_PATTERN.test(word) || listDataParts(word).some((part) => parts.has(part));
+      return this.#listUnstableWords(own).filter(({ word }) => !(isReseeded && hasData(word)));
     };
     const [ones, twos] = [listCandidates(first, second), listCandidates(second, first)];
     for (const { word, position } of [...ones, ...twos])
-      if (LONG_ID.test(word)) this.#positions.add(position);
-    for (const { word, position } of ones.filter((each) => !LONG_ID.test(each.word))) {
+      if (LONG_ID_PATTERN.test(word)) this.#randomPositions.add(position);
+    for (const { word, position } of ones.filter((each) => !LONG_ID_PATTERN.test(each.word))) {
       const steps = twos
         .filter((each) => each.position === position)
-        .map((each) => subtract(each.word, word));
+        .map((each) => numericSuffixDifference(each.word, word));
       if (steps.length === 0 || steps.some((step) => Math.abs(step) <= MAX_COUNTER_STEP)) continue;
-      this.#positions.add(position);
+      this.#randomPositions.add(position);
       if (!isReseeded && !steps.some(Number.isNaN))
-        this.gap ??= `the number ${word} changes from run to run, and was taken for a random code. If it isn't one, reset it in \`setup\`. Otherwise check the outcome in \`finally\``;
+        this.incompleteReason ??= `the number ${word} changes from run to run, and was taken for a random code. If it isn't one, reset it in \`setup\`. Otherwise check the outcome in \`finally\``;
     }
-    return this.#positions.size > size;
+    return this.#randomPositions.size > size;
   }
 
   mask(outcome: Outcome): Outcome {
     if (!this.isInUse) return outcome;
-    const random = this.#findRandom(this.#listUnstable([outcome]));
+    const random = this.#findRandomWords(this.#listUnstableWords([outcome]));
     if (random.size === 0) return outcome;
-    const returned = outcome.results.map((text, at) => `${text} ${Object.values(outcome.details[at] ?? {})}`);
+    const returned = outcome.results.map(
+      (text, at) => `${text} ${Object.values(outcome.resultDetails[at] ?? {})}`,
+    );
     const authors = new Map<string, number>();
-    for (const [caller, text] of [...outcome.sent(), ...returned.entries()])
-      for (const word of text.match(WORD) ?? [])
+    for (const [caller, text] of [...outcome.listSentTexts(), ...returned.entries()])
+      for (const word of text.match(WORD_PATTERN) ?? [])
         if (random.has(word) && !authors.has(word)) authors.set(word, caller);
     const labels = createLabels([...authors]);
-    return mapTexts(outcome, (text) =>
-      text.replace(WORD, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
+    return mapOutcomeValues(outcome, (text) =>
+      text.replace(WORD_PATTERN, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
     );
   }
 
-  #findRandom(all: readonly Occurrence[]): ReadonlySet<string> {
-    return new Set(all.filter(({ position }) => this.#positions.has(position)).map(({ word }) => word));
+  #findRandomWords(all: readonly Occurrence[]): ReadonlySet<string> {
+    return new Set(all.filter(({ position }) => this.#randomPositions.has(position)).map(({ word }) => word));
   }
 
-  #listUnstable(outcomes: readonly Outcome[]): readonly Occurrence[] {
-    const blank = (word = '') => (this.#stable.has(word) ? word : '*');
-    return outcomes.flatMap(listTexts).flatMap(([text, place]) =>
-      (text.match(WORD) ?? []).flatMap((word, at, words) => {
-        if (this.#stable.has(word)) return [];
-        return { word, position: `${place.replace(WORD, blank)} ${blank(words[at - 1])} ${word.length}` };
+  #listUnstableWords(outcomes: readonly Outcome[]): readonly Occurrence[] {
+    const blank = (word = '') => (this.#stableWords.has(word) ? word : '*');
+    return outcomes.flatMap(listOutcomeValues).flatMap(([text, place]) =>
+      (text.match(WORD_PATTERN) ?? []).flatMap((word, at, words) => {
+        if (this.#stableWords.has(word)) return [];
+        return {
+          word,
+          position: `${place.replace(WORD_PATTERN, blank)} ${blank(words[at - 1])} ${word.length}`,
+        };
       }),
     );
   }
@@ -121,7 +126,7 @@ function createLabels(
 }
 
 /** Returns NaN unless the words are the same except for a number at the end. */
-function subtract(one: string, other: string): number {
-  const [a, b] = [NUMBERED.exec(one), NUMBERED.exec(other)];
+function numericSuffixDifference(one: string, other: string): number {
+  const [a, b] = [NUMBER_SUFFIX_PATTERN.exec(one), NUMBER_SUFFIX_PATTERN.exec(other)];
   return a?.[1] === b?.[1] ? Number(a?.[2]) - Number(b?.[2]) : Number.NaN;
 }

@@ -9,7 +9,7 @@
  */
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
 import type { Outcome } from './outcome.ts';
-import { maskDelays } from './timestamps.ts';
+import { maskDelayedTimestamps } from './timestamps.ts';
 
 export type Guess =
   /** A caller's `null`, `false` or error may mean that it was refused. */
@@ -30,13 +30,13 @@ export interface Match {
 }
 
 /** Whether a header is part of the answer itself. Others, such as `X-Cache`, may only describe how it was found. */
-export function isDecisive(header: string): boolean {
+export function isSignificantHeader(header: string): boolean {
   return header === 'location' || header === 'content-location' || header === 'set-cookie';
 }
 
 export class SerialOutcomes {
   readonly #outcomes: Outcome[] = [];
-  readonly #groups: readonly (readonly number[])[];
+  readonly #interchangeableCallers: readonly (readonly number[])[];
   readonly #isCacheKey: ((key: string) => boolean) | undefined;
 
   /**
@@ -44,7 +44,7 @@ export class SerialOutcomes {
    * @param isCacheKey undefined if the user hasn't declared the cache keys
    */
   constructor(groups: readonly (readonly number[])[], isCacheKey: ((key: string) => boolean) | undefined) {
-    this.#groups = groups;
+    this.#interchangeableCallers = groups;
     this.#isCacheKey = isCacheKey;
   }
 
@@ -53,7 +53,7 @@ export class SerialOutcomes {
   }
 
   /** The serial executions with the largest number of callers. */
-  get fullest(): readonly Outcome[] {
+  get outcomesWithMostCallers(): readonly Outcome[] {
     const most = this.#outcomes.reduce((max, outcome) => Math.max(max, countCalls(outcome)), 0);
     return this.#outcomes.filter((outcome) => countCalls(outcome) === most);
   }
@@ -65,7 +65,7 @@ export class SerialOutcomes {
   match(actual: Outcome): Match | undefined {
     const matches: Match[] = [];
     for (const serial of this.#outcomes) {
-      const match = this.#compare(...maskDelays(actual, serial));
+      const match = this.#compare(...maskDelayedTimestamps(actual, serial));
       if (match?.differences.length === 0 && match.guesses.length === 0) return match;
       if (match !== undefined) matches.push(match);
     }
@@ -78,14 +78,14 @@ export class SerialOutcomes {
 
   #compare(actual: Outcome, serial: Outcome): Match | undefined {
     const guesses: Guess[] = serial.overlapsTimer ? [{ kind: 'timer' }] : [];
-    for (const group of this.#groups) {
+    for (const group of this.#interchangeableCallers) {
       const own = this.#compareResults(actual, serial, group);
       if (own === undefined) return undefined;
       guesses.push(...own);
     }
     const differences: Difference[] = [];
     for (const difference of compareEffects(actual, serial)) {
-      const excuse = this.#findExcuse(difference, actual, serial);
+      const excuse = this.#classifyAllowedDifference(difference, actual, serial);
       if (excuse === undefined) differences.push(difference);
       else if (excuse === 'guess') guesses.push({ kind: 'effect', difference });
     }
@@ -104,8 +104,14 @@ export class SerialOutcomes {
       }
       const [closest] = [...unmatched]
         .filter((other) => serial.results[other] === actual.results[caller])
-        .map((other) => ({ other, details: compareDetails(actual, caller, serial.details[other] ?? {}) }))
-        .filter(({ details }) => hasWaited(actual, serial) || !details.some(({ name }) => isDecisive(name)))
+        .map((other) => ({
+          other,
+          details: compareDetails(actual, caller, serial.resultDetails[other] ?? {}),
+        }))
+        .filter(
+          ({ details }) =>
+            hasTimePassed(actual, serial) || !details.some(({ name }) => isSignificantHeader(name)),
+        )
         .sort((a, b) => a.details.length - b.details.length);
       if (closest !== undefined) {
         unmatched.delete(closest.other);
@@ -130,14 +136,18 @@ export class SerialOutcomes {
     );
   }
 
-  #findExcuse(difference: Difference, own: Outcome, serial: Outcome): 'certain' | 'guess' | undefined {
+  #classifyAllowedDifference(
+    difference: Difference,
+    own: Outcome,
+    serial: Outcome,
+  ): 'certain' | 'guess' | undefined {
     if (difference.kind === 'rows') return undefined;
     if (difference.kind === 'write') {
       const writes = [...own.writes, ...serial.writes].filter(({ text }) => text === difference.call);
       // Only a message with new content is a certain race: an invalidation, for example, can be repeated or merged. Even
       // new content may just announce a refusal, or say how long a call took.
       const mayDiffer =
-        difference.expected > 0 || countCalls(serial) < countCalls(own) || hasWaited(own, serial);
+        difference.expected > 0 || countCalls(serial) < countCalls(own) || hasTimePassed(own, serial);
       return writes.some(({ kind, mayBeHarmless }) => mayBeHarmless || (kind === 'message' && mayDiffer))
         ? 'guess'
         : undefined;
@@ -148,26 +158,26 @@ export class SerialOutcomes {
       return own.hasCrash && hasTtl(actual) ? (expected.text === undefined ? 'certain' : 'guess') : undefined;
     const key = name.replace(/^\d+ /, '');
     const hasExpired =
-      key === own.expiredKey || (expected.expiresAtMs ?? Number.NaN) <= (own.instants.at(-1) ?? 0);
+      key === own.expiredKey || (expected.expiresAtMs ?? Number.NaN) <= (own.clockTimesMs.at(-1) ?? 0);
     if ((hasExpired && hasTtl(expected)) || this.#isCacheKey?.(key)) return 'certain';
     return hasTtl(expected) && this.#isCacheKey === undefined ? 'guess' : undefined;
   }
 }
 
 function compareDetails(
-  { details }: Outcome,
+  { resultDetails }: Outcome,
   caller: number,
-  expected: Outcome['details'][number],
+  expected: Outcome['resultDetails'][number],
 ): readonly (Guess & { kind: 'detail' })[] {
-  const actual = details[caller] ?? {};
+  const actual = resultDetails[caller] ?? {};
   return Object.keys({ ...actual, ...expected })
     .filter((name) => actual[name] !== expected[name])
     .map((name) => ({ kind: 'detail', caller, name, expected: expected[name] ?? 'missing' }));
 }
 
 /** Whether time has passed in either execution, so that a header or a message may differ only by a time. */
-function hasWaited(...outcomes: readonly Outcome[]): boolean {
-  return outcomes.some(({ instants }) => instants.length > 1);
+function hasTimePassed(...outcomes: readonly Outcome[]): boolean {
+  return outcomes.some(({ clockTimesMs }) => clockTimesMs.length > 1);
 }
 
 function countCalls({ results }: Outcome): number {

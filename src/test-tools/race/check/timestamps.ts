@@ -1,10 +1,10 @@
 /** Hides the timestamps that differ between runs, or between schedules, only because of when a clock was read. */
 import { dateNow } from '../../../base/event-loop.ts';
-import { maskDates, maskPresent } from '../runtime/value-text.ts';
-import { listTexts, mapTexts, type Outcome } from './outcome.ts';
+import { maskCurrentTimestamps, maskDates } from '../runtime/value-text.ts';
+import { listOutcomeValues, mapOutcomeValues, type Outcome } from './outcome.ts';
 
 /** Matches an ISO timestamp, milliseconds since the epoch (also in the ID of a stream entry), or seconds. */
-const CLOCK_READING = /\d{4}-\d\d-\d\dT[\d:.]+Z|(?<!\d)(?:\d{13}(?:-\d{1,3}\b)?|\d{10})(?!\d)/g;
+const TIMESTAMP_PATTERN = /\d{4}-\d\d-\d\dT[\d:.]+Z|(?<!\d)(?:\d{13}(?:-\d{1,3}\b)?|\d{10})(?!\d)/g;
 
 /**
  * Hides the timestamps that a database may have generated: the present, and future dates that no caller has sent, as in
@@ -12,19 +12,21 @@ const CLOCK_READING = /\d{4}-\d\d-\d\dT[\d:.]+Z|(?<!\d)(?:\d{13}(?:-\d{1,3}\b)?|
  */
 export function maskDatabaseTimes(outcome: Outcome, startMs: number): Outcome {
   const wasSent = (date: string) =>
-    outcome.sent().some(([caller, text]) => caller >= 0 && text.includes(date));
+    outcome.listSentTexts().some(([caller, text]) => caller >= 0 && text.includes(date));
   const labelFuture = (date: string) =>
     Date.parse(date) > dateNow() && !wasSent(date) ? '<later>' : undefined;
-  return mapTexts(outcome, (text) => maskDates(maskPresent(maskPresent(text), startMs), labelFuture));
+  return mapOutcomeValues(outcome, (text) =>
+    maskDates(maskCurrentTimestamps(maskCurrentTimestamps(text), startMs), labelFuture),
+  );
 }
 
 /**
  * A caller that waits for a lock reads the virtual clock later than it would in a serial execution. This hides, in both
  * outcomes, the timestamps that differ by exactly such a delay.
  */
-export function maskDelays(one: Outcome, other: Outcome): readonly [Outcome, Outcome] {
-  if (one.instants.length + other.instants.length <= 2) return [one, other];
-  const [ones, others] = [listReadings(one), listReadings(other)];
+export function maskDelayedTimestamps(one: Outcome, other: Outcome): readonly [Outcome, Outcome] {
+  if (one.clockTimesMs.length + other.clockTimesMs.length <= 2) return [one, other];
+  const [ones, others] = [listTimestampOrigins(one), listTimestampOrigins(other)];
   const moved = new Set(
     ones.flatMap(({ text, origin }) =>
       others.some((each) => each.origin === origin && each.text !== text) ? [origin] : [],
@@ -34,15 +36,17 @@ export function maskDelays(one: Outcome, other: Outcome): readonly [Outcome, Out
   const hidden = new Set(
     [...ones, ...others].flatMap(({ text, origin }) => (moved.has(origin) ? [text] : [])),
   );
-  const mask = (text: string) => text.replace(CLOCK_READING, (all) => (hidden.has(all) ? '<time>' : all));
-  return [mapTexts(one, mask), mapTexts(other, mask)];
+  const mask = (text: string) => text.replace(TIMESTAMP_PATTERN, (all) => (hidden.has(all) ? '<time>' : all));
+  return [mapOutcomeValues(one, mask), mapOutcomeValues(other, mask)];
 }
 
 /** For each timestamp and each instant at which it may have been computed, its value had no time passed. */
-function listReadings(outcome: Outcome): readonly { readonly text: string; readonly origin: number }[] {
-  return [...new Set(listTexts(outcome).join().match(CLOCK_READING))].flatMap((text) => {
+function listTimestampOrigins(
+  outcome: Outcome,
+): readonly { readonly text: string; readonly origin: number }[] {
+  return [...new Set(listOutcomeValues(outcome).join().match(TIMESTAMP_PATTERN))].flatMap((text) => {
     const unitMs = text.length === 10 ? 1000 : 1;
     const value = text.includes('T') ? Date.parse(text) : Number.parseInt(text, 10);
-    return outcome.instants.map((ms) => ({ text, origin: value - Math.floor(ms / unitMs) }));
+    return outcome.clockTimesMs.map((ms) => ({ text, origin: value - Math.floor(ms / unitMs) }));
   });
 }

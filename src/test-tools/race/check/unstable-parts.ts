@@ -3,32 +3,32 @@
  * runs of the same schedule, as `random()` does. The check is weaker then, so the search is reported as incomplete.
  */
 import type { Write } from '../runtime/actor.ts';
-import { ERROR } from './call-result.ts';
+import { ERROR_MESSAGE_KEY } from './call-result.ts';
 import type { Outcome } from './outcome.ts';
-import { isDecisive } from './serial-outcomes.ts';
+import { isSignificantHeader } from './serial-outcomes.ts';
 
-const MESSAGES = 'the published messages';
-const nameDetail = (name: string) => (name === ERROR ? `the ${name}` : `the ${name} header`);
+const MESSAGES_LABEL = 'the published messages';
+const describeDetail = (name: string) => (name === ERROR_MESSAGE_KEY ? `the ${name}` : `the ${name} header`);
 const isMessage = ({ kind }: Write) => kind === 'message';
 
-export class UnstableParts {
+export class NondeterminismMasker {
   /** The names of the parts. A column is `table.column`, and a table is listed if its number of changed rows differs. */
-  readonly #ignored = new Set<string>();
+  readonly #ignoredParts = new Set<string>();
   /** Headers such as a request counter, whose absence from the check isn't worth a warning. */
-  readonly #incidental = new Set<string>();
+  readonly #silentlyIgnoredHeaders = new Set<string>();
 
-  get gap(): string | undefined {
-    const names = [...this.#ignored].filter((name) => !this.#incidental.has(name));
+  get incompleteReason(): string | undefined {
+    const names = [...this.#ignoredParts].filter((name) => !this.#silentlyIgnoredHeaders.has(name));
     if (names.length === 0) return undefined;
     return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Set \`restoreDatabase: true\`, reset the state in \`setup\`, or check the outcome in \`finally\``;
   }
 
   /** Compares two runs of one schedule. Returns whether it found anything new to leave out. */
   learn(first: Outcome, second: Outcome): boolean {
-    const { size } = this.#ignored;
+    const { size } = this.#ignoredParts;
     const compare = (name: string, list: (outcome: Outcome) => readonly unknown[]) => {
       const isStable = list(first).toSorted().join() === list(second).toSorted().join();
-      if (!isStable) this.#ignored.add(name);
+      if (!isStable) this.#ignoredParts.add(name);
       return isStable;
     };
     for (const { table, values } of [...first.rows, ...second.rows]) {
@@ -39,25 +39,28 @@ export class UnstableParts {
           changes(outcome).map((row) => `${row.count} ${row.values[column]}`),
         );
     }
-    for (const name of [...first.details, ...second.details].flatMap(Object.keys)) {
-      compare(nameDetail(name), ({ details }) => details.map((own, caller) => `${caller} ${own[name]}`));
-      if (name !== ERROR && !isDecisive(name)) this.#incidental.add(nameDetail(name));
+    for (const name of [...first.resultDetails, ...second.resultDetails].flatMap(Object.keys)) {
+      compare(describeDetail(name), ({ resultDetails }) =>
+        resultDetails.map((own, caller) => `${caller} ${own[name]}`),
+      );
+      if (name !== ERROR_MESSAGE_KEY && !isSignificantHeader(name))
+        this.#silentlyIgnoredHeaders.add(describeDetail(name));
     }
-    compare(MESSAGES, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));
-    return this.#ignored.size > size;
+    compare(MESSAGES_LABEL, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));
+    return this.#ignoredParts.size > size;
   }
 
   mask(outcome: Outcome): Outcome {
-    if (this.#ignored.size === 0) return outcome;
+    if (this.#ignoredParts.size === 0) return outcome;
     const keep = (values: Readonly<Record<string, string>>, toName: (key: string) => string) =>
-      Object.fromEntries(Object.entries(values).filter(([key]) => !this.#ignored.has(toName(key))));
+      Object.fromEntries(Object.entries(values).filter(([key]) => !this.#ignoredParts.has(toName(key))));
     return {
       ...outcome,
       rows: outcome.rows
-        .filter(({ table }) => !this.#ignored.has(table))
+        .filter(({ table }) => !this.#ignoredParts.has(table))
         .map((row) => ({ ...row, values: keep(row.values, (column) => `${row.table}.${column}`) })),
-      details: outcome.details.map((details) => keep(details, nameDetail)),
-      writes: outcome.writes.filter((write) => !isMessage(write) || !this.#ignored.has(MESSAGES)),
+      resultDetails: outcome.resultDetails.map((details) => keep(details, describeDetail)),
+      writes: outcome.writes.filter((write) => !isMessage(write) || !this.#ignoredParts.has(MESSAGES_LABEL)),
     };
   }
 }

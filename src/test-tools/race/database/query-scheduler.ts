@@ -2,37 +2,38 @@
 import type { Method } from '../../intercept/base/patches.ts';
 import type { Query, QueryRouter, Statement } from '../../intercept/database/query.ts';
 import { type Actor, Step } from '../runtime/actor.ts';
-import type { Stage } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
 import type { RealIo } from '../runtime/real-io.ts';
-import { showValue } from '../runtime/value-text.ts';
+import { formatValue } from '../runtime/value-text.ts';
 import {
-  type CallText,
+  type CallDescription,
   changedNothing,
   describeError,
   describeResult,
   describeSql,
 } from '../step/call-text.ts';
-import { HeldCall, STEPS_RESOURCE } from '../step/held-call.ts';
-import { Transactions } from '../step/transactions.ts';
+import { ScheduledCall, STEPS_RESOURCE } from '../step/held-call.ts';
+import { TransactionTracker } from '../step/transactions.ts';
 import type { Databases } from './databases.ts';
 
 /** Matches statements after which another connection's query may have to wait. This only decides how long to wait. */
-const MAY_LOCK = /\b(begin|transaction|autocommit)\b|lock/i;
+const LOCKING_STATEMENT_PATTERN = /\b(begin|transaction|autocommit)\b|lock/i;
 /** The error codes of PostgreSQL and MySQL for a deadlock. */
-const DEADLOCKS: ReadonlySet<unknown> = new Set(['40P01', 'ER_LOCK_DEADLOCK']);
+const DEADLOCK_ERROR_CODES: ReadonlySet<unknown> = new Set(['40P01', 'ER_LOCK_DEADLOCK']);
 /** Matches the error codes of PostgreSQL, MySQL and SQLite for bad syntax, or an unknown table or column. */
-const INVALID_QUERY = /^(42(601|703|883|P01)|ER_(PARSE_ERROR|NO_SUCH_TABLE|BAD_FIELD_ERROR)|SQLITE_ERROR)$/;
+const INVALID_QUERY_CODE_PATTERN =
+  /^(42(601|703|883|P01)|ER_(PARSE_ERROR|NO_SUCH_TABLE|BAD_FIELD_ERROR)|SQLITE_ERROR)$/;
 /** How often the search restarts because a caller has opened a connection. Some callers open one in every schedule. */
-const MAX_RESTARTS = 10;
+const MAX_SEARCH_RESTARTS = 10;
 
 export class QueryScheduler implements QueryRouter {
-  readonly #stage: Stage;
+  readonly #stage: RaceRuntime;
   readonly #databases: Databases;
   readonly #io: RealIo;
-  readonly #transactions = new Transactions();
-  #restarts = 0;
+  readonly #transactions = new TransactionTracker();
+  #searchRestartCount = 0;
 
-  constructor(stage: Stage, databases: Databases, io: RealIo) {
+  constructor(stage: RaceRuntime, databases: Databases, io: RealIo) {
     this.#stage = stage;
     this.#databases = databases;
     this.#io = io;
@@ -42,26 +43,26 @@ export class QueryScheduler implements QueryRouter {
     const stage = this.#stage;
     if (this.#databases.isInspecting) return query.run(query.callback);
     if (query.socket !== undefined) this.#io.driverSockets.add(query.socket);
-    const actor = stage.scheduled;
+    const actor = stage.scheduledActor;
     if (actor === undefined) return this.#runUnscheduled(query);
-    const text = describe(query);
+    const description = describeQuery(query);
     const { connection, callback, summarize } = query;
     const invoke = ([wrapped]: readonly unknown[]) => {
       // The statements of one postgres.js transaction don't have an object in common, except for their caller.
       if (connection !== undefined)
         this.#transactions.track(actor, query.isInTransaction ? actor : connection, {
           ...query,
-          sql: text.sql,
+          sql: description.sql,
         });
       return this.#run(query, wrapped as Method | undefined);
     };
-    return new HeldCall(stage, actor, {
+    return new ScheduledCall(stage, actor, {
       // The text of a query may contain values, which differ between runs more often than the kind of query does.
-      name: text.sql?.split(' ', 1)[0]?.toLowerCase() ?? query.text,
+      name: description.sql?.split(' ', 1)[0]?.toLowerCase() ?? query.text,
       lane: connection ?? this,
       isUnordered: connection === undefined,
       store: 'database',
-      text,
+      description,
       args: callback === undefined ? [] : [callback],
       invoke,
       summarize,
@@ -70,15 +71,15 @@ export class QueryScheduler implements QueryRouter {
 
   async #runUnscheduled(query: Query): Promise<unknown> {
     const { context } = this.#stage;
-    const callback = query.callback && this.#bind(query.callback);
-    this.#stage.seeded.push(() => describe(query).text);
+    const callback = query.callback && this.#bindToCurrentContext(query.callback);
+    this.#stage.seeded.push(() => describeQuery(query).text);
     // After a schedule, unfinished callers run on. The next one must not begin while their queries are under way.
     const step = Object.assign(new Step(context.actor, 0), { usesDatabase: true });
-    if (context.actor.role === 'client' && !context.isInsideCall) context.actor.calls.add(step);
+    if (context.actor.role === 'client' && !context.isInsideCall) context.actor.openCalls.add(step);
     try {
       return await this.#stage.run({ ...context, isInsideCall: true }, () => this.#run(query, callback));
     } finally {
-      context.actor.calls.delete(step);
+      context.actor.openCalls.delete(step);
     }
   }
 
@@ -86,26 +87,27 @@ export class QueryScheduler implements QueryRouter {
     const { actor, step } = this.#stage.context;
     if (step !== undefined) step.usesDatabase = true;
     if (actor.role !== 'hook')
-      this.#stage.mayHoldLocks ||= query.isInTransaction === true || MAY_LOCK.test(query.text);
-    const saved = this.#databases.notice(query);
+      this.#stage.mayHoldLocks ||=
+        query.isInTransaction === true || LOCKING_STATEMENT_PATTERN.test(query.text);
+    const saved = this.#databases.beforeQuery(query);
     if (saved !== undefined) await saved;
     try {
       return await query.run(callback);
     } catch (error) {
-      noteError(actor, error);
+      recordQueryError(actor, error);
       throw error;
     }
   }
 
   runSynchronously(statement: Statement, run: () => unknown): unknown {
     if (this.#databases.isInspecting) return run();
-    void this.#databases.notice(statement);
+    void this.#databases.beforeQuery(statement);
     const { step } = this.#stage.context;
     if (step !== undefined) step.usesDatabase = true;
-    const actor = this.#stage.scheduled;
+    const actor = this.#stage.scheduledActor;
     if (actor === undefined) return run();
     const text = describeSql(statement.text, statement.values);
-    const own = this.#record(actor, text);
+    const own = this.#recordStatement(actor, text);
     try {
       const result = run();
       // A rollback isn't tracked, so the statement may come to nothing.
@@ -116,16 +118,21 @@ export class QueryScheduler implements QueryRouter {
       return result;
     } catch (error) {
       own.reply = () => describeError(error);
-      noteError(actor, error);
+      recordQueryError(actor, error);
       throw error;
     }
   }
 
   /** Adds a statement to the schedule's events, although the scheduler hasn't picked it. */
-  #record(actor: Actor, { text }: CallText): Step {
+  #recordStatement(actor: Actor, { text }: CallDescription): Step {
     const step = new Step(actor, 0);
     const stack = this.#stage.captureStack();
-    const unscheduled = { access: () => undefined, isReady: () => false, allows: () => false, run: () => {} };
+    const unscheduled = {
+      access: () => undefined,
+      isReady: () => false,
+      allowsFault: () => false,
+      run: () => {},
+    };
     step.operations = [{ kind: 'call', lane: this, name: text, stack, describe: () => text, ...unscheduled }];
     step.footprint.intents.add(STEPS_RESOURCE);
     this.#stage.onSynchronousStep(step);
@@ -134,42 +141,46 @@ export class QueryScheduler implements QueryRouter {
 
   runInternally(method: Method, self: unknown, args: readonly unknown[]): unknown {
     const last = args.at(-1);
-    const given = typeof last === 'function' ? [...args.slice(0, -1), this.#bind(last as Method)] : [...args];
+    const given =
+      typeof last === 'function'
+        ? [...args.slice(0, -1), this.#bindToCurrentContext(last as Method)]
+        : [...args];
     return this.#stage.run({ ...this.#stage.context, isInsideCall: true }, () => method.apply(self, given));
   }
 
   /** Returns a function that runs as the code that is running now, whoever calls it. */
-  #bind(callback: Method): Method {
+  #bindToCurrentContext(callback: Method): Method {
     const { context } = this.#stage;
     return (...args) => this.#stage.run(context, () => callback(...args));
   }
 
-  beginWork(): () => void {
-    return this.#io.beginWork();
+  beginBackgroundWork(): () => void {
+    return this.#io.beginBackgroundWork();
   }
 
-  noteConnect(): void {
+  onConnect(): void {
     // An ORM sets up a new connection with queries that later schedules won't send, because they reuse it.
-    if (this.#stage.scheduled !== undefined && this.#restarts++ < MAX_RESTARTS) this.#stage.hasLearned = true;
+    if (this.#stage.scheduledActor !== undefined && this.#searchRestartCount++ < MAX_SEARCH_RESTARTS)
+      this.#stage.hasLearned = true;
   }
 
-  noteUnhooked(driver: string): void {
-    this.#databases.unhooked.add(driver);
+  reportUnhooked(driver: string): void {
+    this.#databases.unhookedDrivers.add(driver);
   }
 
-  noteUncontrolled(description: string): void {
-    if (this.#stage.scheduled !== undefined) this.#io.noteUncontrolled(description);
+  reportUncontrolled(description: string): void {
+    if (this.#stage.scheduledActor !== undefined) this.#io.reportUncontrolled(description);
   }
 }
 
-function noteError(actor: Actor, error: unknown): void {
+function recordQueryError(actor: Actor, error: unknown): void {
   const { code } = Object(error) as { readonly code?: unknown };
-  if (DEADLOCKS.has(code)) actor.deadlock = error;
-  actor.hasInvalidQuery ||= INVALID_QUERY.test(String(code));
+  if (DEADLOCK_ERROR_CODES.has(code)) actor.deadlock = error;
+  actor.hasInvalidQuery ||= INVALID_QUERY_CODE_PATTERN.test(String(code));
 }
 
-function describe({ text, values, isWrite }: Query): CallText {
+function describeQuery({ text, values, isWrite }: Query): CallDescription {
   if (isWrite === undefined) return describeSql(text, values);
-  const args = Array.isArray(values) ? `(${values.map(showValue).join(', ')})` : '';
+  const args = Array.isArray(values) ? `(${values.map(formatValue).join(', ')})` : '';
   return { text: text + args, sql: undefined, isWrite };
 }

@@ -3,8 +3,8 @@
  * to the rows after `setup` counts, and generated IDs are normalised, because a sequence never hands out a number twice.
  */
 import type { Row } from '../../intercept/database/query.ts';
-import { maskPresent } from '../runtime/value-text.ts';
-import { MAX_ROWS, showRow, type Tables } from './store.ts';
+import { maskCurrentTimestamps } from '../runtime/value-text.ts';
+import { formatRow, MAX_ROWS, type Tables } from './store.ts';
 
 /** A row that has appeared (1) or disappeared (-1). An update is one of each. */
 export interface RowChange {
@@ -14,23 +14,26 @@ export interface RowChange {
   readonly values: Readonly<Record<string, string>>;
 }
 
-const NEW_ID = '"<new>"';
+const NEW_ID_PLACEHOLDER = '"<new>"';
 
-export class RowChanges {
+export class RowDiffer {
   /** The tables that have too many rows to be compared. */
-  readonly tooLarge = new Set<string>();
+  readonly oversizedTables = new Set<string>();
   /** Each table's generated IDs after the first `setup`, in ascending order. */
-  readonly #firstIds = new Map<string, readonly string[]>();
+  readonly #initialIdsByTable = new Map<string, readonly string[]>();
 
-  find(before: Tables, after: Tables): readonly RowChange[] {
+  findChanges(before: Tables, after: Tables): readonly RowChange[] {
     const ids = this.#mapIds(before);
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((table) => {
       const [old, current] = [before.get(table), after.get(table)];
-      if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS) this.tooLarge.add(table);
-      if (this.tooLarge.has(table)) return [];
+      if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS)
+        this.oversizedTables.add(table);
+      if (this.oversizedTables.has(table)) return [];
       const showValue = (column: string, value: unknown) => {
         const known = ids.get((current ?? old)?.idColumns.get(column) ?? '');
-        return known === undefined || value === null ? showRow(value) : (known.get(showRow(value)) ?? NEW_ID);
+        return known === undefined || value === null
+          ? formatRow(value)
+          : (known.get(formatRow(value)) ?? NEW_ID_PLACEHOLDER);
       };
       const toChange = (count: 1 | -1) => (row: Row) => {
         const values = Object.entries(row).map(([column, value]) => [column, showValue(column, value)]);
@@ -50,9 +53,9 @@ export class RowChanges {
       const ids = rows
         .map((row) => row[column])
         .sort((a, b) => Number(a) - Number(b))
-        .map(showRow);
-      const first = this.#firstIds.get(name) ?? ids;
-      this.#firstIds.set(name, first);
+        .map(formatRow);
+      const first = this.#initialIdsByTable.get(name) ?? ids;
+      this.#initialIdsByTable.set(name, first);
       // If rows pile up, count from the end, because the callers work on those that `setup` has just added.
       const byPosition = (at: number) =>
         first[at - ids.length + first.length] ?? `"<${ids.length - at} from last>"`;
@@ -72,7 +75,7 @@ export function findLeaks(before: Tables, after: Tables, next: Tables): readonly
     const hasLeaked = (column: string) => {
       const list = (all: readonly Row[]) =>
         all
-          .map((row) => maskPresent(showRow(row[column])))
+          .map((row) => maskCurrentTimestamps(formatRow(row[column])))
           .sort()
           .join();
       const [old, final] = [list(oldRows), list(finalRows)];
@@ -84,9 +87,9 @@ export function findLeaks(before: Tables, after: Tables, next: Tables): readonly
 
 function subtract(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
   const counts = new Map<string, number>();
-  for (const text of others.map(showRow)) counts.set(text, (counts.get(text) ?? 0) + 1);
+  for (const text of others.map(formatRow)) counts.set(text, (counts.get(text) ?? 0) + 1);
   return rows.filter((row) => {
-    const text = showRow(row);
+    const text = formatRow(row);
     const count = counts.get(text) ?? 0;
     counts.set(text, count - 1);
     return count <= 0;

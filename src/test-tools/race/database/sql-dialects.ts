@@ -5,7 +5,7 @@
 import type { Row, SqlSession } from '../../intercept/database/query.ts';
 import { MAX_ROWS } from './store.ts';
 
-export type Procedure<Result> = Generator<string, Result, readonly Row[]>;
+export type QueryGenerator<Result> = Generator<string, Result, readonly Row[]>;
 
 /** A row of the catalogue query. */
 export interface Column {
@@ -25,18 +25,18 @@ interface Dialect {
   readonly columns: string;
   /** Counts the queries that wait for a lock. */
   readonly blocked?: string;
-  read(catalogue: Catalogue): Procedure<ReadonlyMap<string, readonly Row[]>>;
+  read(catalogue: Catalogue): QueryGenerator<ReadonlyMap<string, readonly Row[]>>;
   /** Remembers the data, and returns the procedure that restores the given tables and all counters. */
-  save(catalogue: Catalogue): Procedure<(tables: readonly string[]) => Procedure<void>>;
+  save(catalogue: Catalogue): QueryGenerator<(tables: readonly string[]) => QueryGenerator<void>>;
 }
 
-const LIMIT = `LIMIT ${MAX_ROWS + 1}`;
-const literal = (text: string) => `'${text.replaceAll("'", "''")}'`;
-const quote = (name: string, mark: string) => mark + name.replaceAll(mark, mark + mark) + mark;
+const LIMIT_CLAUSE = `LIMIT ${MAX_ROWS + 1}`;
+const quoteLiteral = (text: string) => `'${text.replaceAll("'", "''")}'`;
+const quoteIdentifier = (name: string, mark: string) => mark + name.replaceAll(mark, mark + mark) + mark;
 
 function listColumns(catalogue: Catalogue, table: string, mark: string): string {
   const columns = (catalogue.get(table) ?? []).filter(({ computed }) => !Number(computed));
-  return columns.map(({ col }) => quote(col, mark)).join(', ');
+  return columns.map(({ col }) => quoteIdentifier(col, mark)).join(', ');
 }
 
 const POSTGRES: Dialect = {
@@ -54,7 +54,7 @@ const POSTGRES: Dialect = {
   *read(catalogue) {
     const queries = [...catalogue.keys()].map(
       (table) =>
-        `SELECT ${literal(table)} AS tbl, json_agg(t.*)::text AS json FROM (SELECT * FROM ONLY ${table} ${LIMIT}) t`,
+        `SELECT ${quoteLiteral(table)} AS tbl, json_agg(t.*)::text AS json FROM (SELECT * FROM ONLY ${table} ${LIMIT_CLAUSE}) t`,
     );
     const results = queries.length === 0 ? [] : yield queries.join(' UNION ALL ');
     return new Map(
@@ -76,7 +76,7 @@ const POSTGRES: Dialect = {
     const counters: string[] = [];
     for (const { name } of yield "SELECT oid::regclass::text AS name FROM pg_class WHERE relkind = 'S'") {
       const [state] = yield `SELECT last_value || ', ' || is_called AS state FROM ${name}`;
-      counters.push(`SELECT setval(${literal(name as string)}, ${state?.state})`);
+      counters.push(`SELECT setval(${quoteLiteral(name as string)}, ${state?.state})`);
     }
     return function* (tables) {
       const refills = tables.flatMap((table) => [`DELETE FROM ONLY ${table}`, inserts.get(table)]);
@@ -86,10 +86,13 @@ const POSTGRES: Dialect = {
   },
 };
 
-function* readEachTable(catalogue: Catalogue, mark: string): Procedure<ReadonlyMap<string, readonly Row[]>> {
+function* readEachTable(
+  catalogue: Catalogue,
+  mark: string,
+): QueryGenerator<ReadonlyMap<string, readonly Row[]>> {
   const tables = new Map<string, readonly Row[]>();
   for (const table of catalogue.keys())
-    tables.set(table, yield `SELECT * FROM ${quote(table, mark)} ${LIMIT}`);
+    tables.set(table, yield `SELECT * FROM ${quoteIdentifier(table, mark)} ${LIMIT_CLAUSE}`);
   return tables;
 }
 
@@ -97,19 +100,19 @@ function* readEachTable(catalogue: Catalogue, mark: string): Procedure<ReadonlyM
 function* copyTables(
   catalogue: Catalogue,
   mark: string,
-): Procedure<(tables: readonly string[]) => Procedure<void>> {
+): QueryGenerator<(tables: readonly string[]) => QueryGenerator<void>> {
   const names = [...catalogue.keys()];
   const copyOf = (table: string) => `tidelock_copy_${names.indexOf(table)}`;
   for (const table of names) {
     yield `DROP ${mark === '`' ? 'TEMPORARY TABLE IF EXISTS ' : 'TABLE IF EXISTS temp.'}${copyOf(table)}`;
-    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${listColumns(catalogue, table, mark)} FROM ${quote(table, mark)}`;
+    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${listColumns(catalogue, table, mark)} FROM ${quoteIdentifier(table, mark)}`;
   }
   return function* (tables) {
     yield 'BEGIN';
     try {
-      for (const table of tables) yield `DELETE FROM ${quote(table, mark)}`;
+      for (const table of tables) yield `DELETE FROM ${quoteIdentifier(table, mark)}`;
       for (const table of tables)
-        yield `INSERT INTO ${quote(table, mark)} (${listColumns(catalogue, table, mark)}) SELECT * FROM ${copyOf(table)}`;
+        yield `INSERT INTO ${quoteIdentifier(table, mark)} (${listColumns(catalogue, table, mark)}) SELECT * FROM ${copyOf(table)}`;
       yield 'COMMIT';
     } catch (error) {
       yield 'ROLLBACK';
@@ -139,7 +142,7 @@ const MYSQL: Dialect = {
     const counters = new Map<string, string>();
     for (const [table, columns] of catalogue)
       if (columns.some(({ ids }) => ids === table)) {
-        const [created] = yield `SHOW CREATE TABLE ${quote(table, '`')}`;
+        const [created] = yield `SHOW CREATE TABLE ${quoteIdentifier(table, '`')}`;
         counters.set(
           table,
           /^\).* AUTO_INCREMENT=(\d+)/m.exec(String(created?.['Create Table']))?.[1] ?? '1',
@@ -149,7 +152,7 @@ const MYSQL: Dialect = {
     return function* (tables) {
       yield* copyBack(tables);
       for (const table of tables.filter((each) => counters.has(each)))
-        yield `ALTER TABLE ${quote(table, '`')} AUTO_INCREMENT = ${counters.get(table)}`;
+        yield `ALTER TABLE ${quoteIdentifier(table, '`')} AUTO_INCREMENT = ${counters.get(table)}`;
     };
   },
 };
@@ -178,7 +181,7 @@ const SQLITE: Dialect = {
       }
       if (counters !== undefined) yield 'DELETE FROM sqlite_sequence';
       for (const { name, seq } of counters ?? [])
-        yield `INSERT INTO sqlite_sequence VALUES (${literal(name as string)}, ${seq})`;
+        yield `INSERT INTO sqlite_sequence VALUES (${quoteLiteral(name as string)}, ${seq})`;
     };
   },
 };

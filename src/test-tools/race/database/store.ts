@@ -35,11 +35,11 @@ export function checkSizes(tables: Tables): void {
 }
 
 export function findChangedTables(saved: Tables, current: Tables): readonly string[] {
-  const text = (table: Table | undefined) => (table?.rows ?? []).map(showRow).sort().join();
+  const text = (table: Table | undefined) => (table?.rows ?? []).map(formatRow).sort().join();
   return [...current.keys()].filter((name) => text(saved.get(name)) !== text(current.get(name)));
 }
 
-export function showRow(row: unknown): string {
+export function formatRow(row: unknown): string {
   return (
     JSON.stringify(row, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value)) ?? 'null'
   );

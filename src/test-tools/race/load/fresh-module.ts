@@ -9,16 +9,16 @@ import { fileURLToPath } from 'node:url';
 import { createPathsMatcher, getTsconfig, type PathsMatcher } from 'get-tsconfig';
 import type { World } from '../../../base/world.ts';
 import { type LoadMethod, resolveModule } from '../../simulation/es-module/resolve.ts';
-import { kindOf } from '../../simulation/es-module/translate.ts';
+import { detectFileKind } from '../../simulation/es-module/translate.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { type Network, NO_NETWORK } from '../../simulation/network.ts';
 import type { Frame } from '../runtime/source-line.ts';
 import { findMock } from './module-mocks.ts';
-import { Translator } from './translator.ts';
+import { Transpiler } from './translator.ts';
 
-const PACKAGE = /[\\/]node_modules[\\/]/;
+const NODE_MODULES_PATTERN = /[\\/]node_modules[\\/]/;
 /** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
-const REQUIRE = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
+const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
 export class ModuleLoader {
   /** Called when a shared package has been imported for the first time, before the application can use it. */
@@ -26,8 +26,8 @@ export class ModuleLoader {
   readonly #entry: string;
   readonly #env: NodeJS.ProcessEnv;
   readonly #aliases: PathsMatcher | undefined;
-  readonly #translator: Translator;
-  readonly #compiled: CompiledFiles = new Map();
+  readonly #transpiler: Transpiler;
+  readonly #compiledFiles: CompiledFiles = new Map();
   readonly #visited = new Set<string>();
   readonly #packages = new Set<string>();
   readonly #mocks = new Map<string, unknown>();
@@ -44,14 +44,14 @@ export class ModuleLoader {
     this.#entry = createRequire(path).resolve(realpathSync(path));
     this.#env = env;
     // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
-    const tsconfig = attempt(() => getTsconfig(path));
-    this.#aliases = (tsconfig && attempt(() => createPathsMatcher(tsconfig))) ?? undefined;
-    this.#translator = new Translator(tsconfig?.config.compilerOptions ?? {});
+    const tsconfig = tryOrUndefined(() => getTsconfig(path));
+    this.#aliases = (tsconfig && tryOrUndefined(() => createPathsMatcher(tsconfig))) ?? undefined;
+    this.#transpiler = new Transpiler(tsconfig?.config.compilerOptions ?? {});
   }
 
   /** Looks for mocks and top-level await among the imports. Must be called before `load`. */
   async prepare(): Promise<void> {
-    await this.#visit(this.#entry);
+    await this.#scanImports(this.#entry);
   }
 
   /**
@@ -61,12 +61,12 @@ export class ModuleLoader {
   async load(world: World, network: Network = NO_NETWORK): Promise<{ readonly exports: unknown }> {
     const graph = new ModuleGraph(world, {
       network,
-      compiled: this.#compiled,
+      compiled: this.#compiledFiles,
       env: this.#env,
-      given: (name) => this.#findShared(name),
+      provideExports: (name) => this.#findSharedModule(name),
       resolve: (name, from, loadMethod) => this.#resolve(name, from, loadMethod),
-      translate: (source, loader, file) => this.#translator.translate(source, loader, file),
-      isAsync: (file) => this.#translator.isAsync(file),
+      translate: (source, loader, file) => this.#transpiler.translate(source, loader, file),
+      hasTopLevelAwait: (file) => this.#transpiler.hasTopLevelAwait(file),
       // Under Jest, change the name so that Jest doesn't apply the source map from its own transform of the file.
       scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
     });
@@ -75,13 +75,13 @@ export class ModuleLoader {
   }
 
   mapToSource(frame: Frame): Frame | undefined {
-    return this.#translator.mapToSource(frame);
+    return this.#transpiler.mapToSource(frame);
   }
 
-  #findShared(name: string): unknown {
+  #findSharedModule(name: string): unknown {
     const file = isBuiltin(name) ? `node:${name}` : name;
     if (this.#mocks.has(file)) return this.#mocks.get(file);
-    if (!isShared(file)) return undefined;
+    if (!isSharedModule(file)) return undefined;
     const exports: unknown = createRequire(this.#entry)(file);
     if (!this.#packages.has(file)) this.onPackageLoaded();
     this.#packages.add(file);
@@ -89,41 +89,43 @@ export class ModuleLoader {
   }
 
   #resolve(name: string, from: string, loadMethod: LoadMethod): string {
-    const isOwnAlias = !/^[./]/.test(name) && !PACKAGE.test(from);
+    const isOwnAlias = !/^[./]/.test(name) && !NODE_MODULES_PATTERN.test(from);
     for (const target of isOwnAlias ? (this.#aliases?.(name) ?? []) : []) {
-      const file = attempt(() => resolveModule(target, from, loadMethod));
+      const file = tryOrUndefined(() => resolveModule(target, from, loadMethod));
       if (file !== undefined) return file;
     }
     return resolveModule(name, from, loadMethod);
   }
 
-  async #visit(file: string): Promise<void> {
+  async #scanImports(file: string): Promise<void> {
     if (this.#visited.has(file)) return;
     this.#visited.add(file);
     const mock = await findMock(file);
     if (mock !== undefined) this.#mocks.set(file, mock.exports);
-    if (mock !== undefined || isBuiltin(file) || isShared(file) || /\.(json|node)$/.test(file)) return;
-    const { loader, isEsModule } = kindOf(file);
+    if (mock !== undefined || isBuiltin(file) || isSharedModule(file) || /\.(json|node)$/.test(file)) return;
+    const { loader, isEsModule } = detectFileKind(file);
     const source = readFileSync(file, 'utf8').replace(/^#!.*/, '');
     // Ignore errors in this scan, because the import may never run. If it does, `load` reports the error.
     const code =
-      loader === undefined ? source : attempt(() => this.#translator.translate(source, loader, file));
-    for (const [, , name = ''] of code?.matchAll(REQUIRE) ?? []) {
+      loader === undefined ? source : tryOrUndefined(() => this.#transpiler.translate(source, loader, file));
+    for (const [, , name = ''] of code?.matchAll(REQUIRE_CALL_PATTERN) ?? []) {
       const loadMethod = isEsModule ? 'import' : 'require';
       const dependency = isBuiltin(name)
         ? name.replace(/^(node:)?/, 'node:')
-        : attempt(() => this.#resolve(name, file, loadMethod));
-      if (dependency !== undefined) await this.#visit(dependency);
+        : tryOrUndefined(() => this.#resolve(name, file, loadMethod));
+      if (dependency !== undefined) await this.#scanImports(dependency);
     }
-    if (this.#translator.isAsync(file)) this.#asyncModules.push(file);
+    if (this.#transpiler.hasTopLevelAwait(file)) this.#asyncModules.push(file);
   }
 }
 
-function isShared(file: string): boolean {
-  return isBuiltin(file) ? file !== 'node:module' : PACKAGE.test(file) && !kindOf(file).isEsModule;
+function isSharedModule(file: string): boolean {
+  return isBuiltin(file)
+    ? file !== 'node:module'
+    : NODE_MODULES_PATTERN.test(file) && !detectFileKind(file).isEsModule;
 }
 
-function attempt<Result>(work: () => Result): Result | undefined {
+function tryOrUndefined<Result>(work: () => Result): Result | undefined {
   try {
     return work();
   } catch {

@@ -7,11 +7,11 @@ import type { Frame } from '../runtime/source-line.ts';
  * esbuild rejects top-level await in CommonJS, so `await` is temporarily replaced by these operators, which have the
  * same precedence and length.
  */
-const AWAIT_STAND_IN = '~+~+~';
+const AWAIT_PLACEHOLDER = '~+~+~';
 /** A `for await` loop temporarily becomes a plain one with this label and a number. */
 const FOR_AWAIT_LABEL = 'tidelockForAwait';
-const LABELLED_LOOP = new RegExp(`${FOR_AWAIT_LABEL}\\d+:(\\s*)for\\b`, 'g');
-const DECORATOR = /(^|[\s(,])@[A-Za-z_$]/;
+const LABELLED_LOOP_PATTERN = new RegExp(`${FOR_AWAIT_LABEL}\\d+:(\\s*)for\\b`, 'g');
+const DECORATOR_PATTERN = /(^|[\s(,])@[A-Za-z_$]/;
 
 interface DecoratorOptions {
   readonly experimentalDecorators?: boolean;
@@ -29,7 +29,7 @@ interface TypeScript {
   transpileModule?(source: string, options: object): { readonly outputText: string };
 }
 
-export class Translator {
+export class Transpiler {
   readonly #config: DecoratorOptions;
   readonly #translations = new Map<string, Translation & { readonly isAsync: boolean }>();
 
@@ -44,7 +44,7 @@ export class Translator {
   }
 
   /** Whether a file that has been translated uses top-level await. */
-  isAsync(file: string): boolean {
+  hasTopLevelAwait(file: string): boolean {
     return this.#translations.get(file)?.isAsync === true;
   }
 
@@ -59,7 +59,8 @@ export class Translator {
 
   #translate(original: string, loader: string, file: string): Translation & { readonly isAsync: boolean } {
     const { experimentalDecorators = false, emitDecoratorMetadata } = this.#config;
-    const needsMetadata = emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR.test(original);
+    const needsMetadata =
+      emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR_PATTERN.test(original);
     const source = (needsMetadata ? compileDecorators(original, file) : undefined) ?? original;
     const options = { loader, sourcemap: true, tsconfigRaw: { compilerOptions: { experimentalDecorators } } };
     try {
@@ -69,7 +70,7 @@ export class Translator {
       if (replaced === source) throw error;
       const { code, map } = transform(replaced, file, options);
       return {
-        code: code.replaceAll(AWAIT_STAND_IN, 'await ').replace(LABELLED_LOOP, '$1for await'),
+        code: code.replaceAll(AWAIT_PLACEHOLDER, 'await ').replace(LABELLED_LOOP_PATTERN, '$1for await'),
         map,
         isAsync: true,
       };
@@ -105,7 +106,7 @@ function replaceTopLevelAwaits(source: string, { errors = [] }: EsbuildFailure):
   const lines = source.split('\n').map((line) => Buffer.from(line));
   for (const { text, location } of errors)
     if (location !== null && text.startsWith('Top-level await'))
-      lines[location.line - 1]?.write(AWAIT_STAND_IN, location.column);
+      lines[location.line - 1]?.write(AWAIT_PLACEHOLDER, location.column);
   let loops = 0;
   return lines
     .join('\n')

@@ -8,29 +8,29 @@ import {
   SILENT_PEER,
 } from '../../../embedded/core/client/session.ts';
 import type { Step } from '../runtime/actor.ts';
-import type { Stage } from '../runtime/current-caller.ts';
-import { showReply } from './reply-text.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
+import { formatReply } from './reply-text.ts';
 import { commandName } from './request-text.ts';
 import { type RedisServer, type Request, resourceName } from './server.ts';
 
 /** The resource name for a connection's WATCH state, which callers share if they share the connection. */
-export const WATCH_STATE = 'WATCH state';
+export const WATCH_STATE_RESOURCE = 'WATCH state';
 
-type Receiver = (reply: Reply) => void;
+type ReplyListener = (reply: Reply) => void;
 
-export class Channel implements Peer {
+export class SessionPeer implements Peer {
   readonly session: Session;
   /** The time at which the blocking command in progress times out, or Infinity if there is no timeout. */
   timesOutAtMs = Number.POSITIVE_INFINITY;
   /** Whether several callers use this channel. */
   isShared = false;
   readonly #server: RedisServer;
-  readonly #stage: Stage;
-  #receive: Receiver = () => {};
+  readonly #stage: RaceRuntime;
+  #onReply: ReplyListener = () => {};
   #blockedStep: Step | undefined;
   #isBlocked = false;
 
-  constructor(server: RedisServer, stage: Stage) {
+  constructor(server: RedisServer, stage: RaceRuntime) {
     this.#server = server;
     this.#stage = stage;
     this.session = server.open(this);
@@ -41,9 +41,9 @@ export class Channel implements Peer {
   }
 
   /** Runs a request. `receive` is called with the reply, and with any pushed messages until the next request. */
-  run(request: Request, step: Step | undefined, receive: Receiver): void {
-    this.#receive = receive;
-    if (step !== undefined) this.#noteWatches(commandName(request.argv[0]), step);
+  run(request: Request, step: Step | undefined, receive: ReplyListener): void {
+    this.#onReply = receive;
+    if (step !== undefined) this.#recordWatchedKeys(commandName(request.argv[0]), step);
     const reply =
       step?.fault === 'lag'
         ? this.#server.readFromReplica(this.session, request, step.footprint)
@@ -53,7 +53,7 @@ export class Channel implements Peer {
       return;
     }
     if (step !== undefined) {
-      step.reply = () => showReply(reply);
+      step.reply = () => formatReply(reply);
       step.continuation = this.session.transaction === undefined ? undefined : 'transaction';
       if (reply instanceof ErrorReply && reply.code === 'NOSCRIPT') step.continuation = 'script';
     }
@@ -61,12 +61,13 @@ export class Channel implements Peer {
   }
 
   /** Adds the watched keys to the step's footprint, because the result of EXEC depends on them. */
-  #noteWatches(name: string, { footprint }: Step): void {
+  #recordWatchedKeys(name: string, { footprint }: Step): void {
     if (!/^(watch|unwatch|exec|discard)$/.test(name)) return;
     const { watched } = this.session;
     for (const [{ index: db }, keys] of watched)
       for (const key of keys) footprint.reads.add(resourceName({ db, key }));
-    if (this.isShared) footprint[name === 'watch' || watched.size > 0 ? 'writes' : 'reads'].add(WATCH_STATE);
+    if (this.isShared)
+      footprint[name === 'watch' || watched.size > 0 ? 'writes' : 'reads'].add(WATCH_STATE_RESOURCE);
   }
 
   #block(step: Step | undefined): void {
@@ -77,24 +78,24 @@ export class Channel implements Peer {
     if (step === undefined) return;
     step.reply = undefined;
     step.wasBlocked = true;
-    step.actor.blocked.add(step);
+    step.actor.blockedSteps.add(step);
   }
 
   #unblock(): void {
-    this.#blockedStep?.actor.blocked.delete(this.#blockedStep);
+    this.#blockedStep?.actor.blockedSteps.delete(this.#blockedStep);
     this.#blockedStep = undefined;
     this.#isBlocked = false;
     this.timesOutAtMs = Number.POSITIVE_INFINITY;
   }
 
   answer(reply: Reply): void {
-    if (this.#blockedStep !== undefined) this.#blockedStep.reply = () => showReply(reply);
+    if (this.#blockedStep !== undefined) this.#blockedStep.reply = () => formatReply(reply);
     this.#unblock();
-    this.#receive(reply);
+    this.#onReply(reply);
   }
 
   push(reply: Reply): void {
-    this.#receive(reply);
+    this.#onReply(reply);
   }
 
   timeOut(): void {
@@ -106,7 +107,7 @@ export class Channel implements Peer {
     this.timeOut();
     if (this.session.watched.size === 0) return;
     const argv = [bytes('UNWATCH')];
-    this.#server.execute(this.session, { argv, command: this.#server.find(argv) });
+    this.#server.execute(this.session, { argv, command: this.#server.findCommand(argv) });
   }
 
   close(): void {}

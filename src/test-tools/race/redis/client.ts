@@ -17,12 +17,12 @@ interface NodeRedisClient extends AnyClient {
 }
 
 /** Ignores a client's `error` events. Connection errors also reject its commands, so nothing is lost. */
-function silence<Client extends AnyClient>(client: Client): Client {
+function ignoreErrorEvents<Client extends AnyClient>(client: Client): Client {
   client.on('error', () => {});
   return client;
 }
 
-const WORLD = Symbol.for('tidelock.world');
+const WORLD_KEY = Symbol.for('tidelock.world');
 
 /**
  * Attaches the virtual clock to a client, so that tidelock locks which use that client run on virtual time (see
@@ -30,7 +30,7 @@ const WORLD = Symbol.for('tidelock.world');
  */
 export function attachWorld(client: unknown, world: World): unknown {
   if (typeof client === 'object' && client !== null)
-    Object.defineProperty(client, WORLD, { value: world, configurable: true });
+    Object.defineProperty(client, WORLD_KEY, { value: world, configurable: true });
   return client;
 }
 
@@ -67,7 +67,7 @@ function ioredisFactory(): () => unknown {
     const client = new Redis({ enableReadyCheck: false, disableClientInfo: true });
     // Make the socket non-enumerable. bee-queue mistakes an ioredis client for an options object and copies it, which
     // fails if the copy includes an open socket.
-    return silence(Object.defineProperty(client, 'stream', { enumerable: false, writable: true }));
+    return ignoreErrorEvents(Object.defineProperty(client, 'stream', { enumerable: false, writable: true }));
   };
 }
 
@@ -75,7 +75,7 @@ function nodeRedisFactory(): () => unknown {
   const { createClient } = loadInstalled('redis') as { createClient(options: object): NodeRedisClient };
   const options = { disableClientInfo: true, maintNotifications: 'disabled' };
   return async () => {
-    const client = silence(createClient(options));
+    const client = ignoreErrorEvents(createClient(options));
     await client.connect();
     return client;
   };

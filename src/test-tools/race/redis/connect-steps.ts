@@ -7,9 +7,9 @@ import type { ClientControl } from '../../intercept/base/router.ts';
 import type { SocketEvents } from '../../simulation/network.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
-import type { Stage } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
 
-interface Opening {
+interface ConnectAttempt {
   readonly actor: Actor;
   /** The clock identifies the schedule. */
   readonly clock: VirtualClock;
@@ -19,61 +19,61 @@ interface Opening {
 
 export class ConnectSteps {
   /** Whether the connections that callers open are steps. Undefined until that is known. */
-  areSteps: boolean | undefined;
-  readonly #stage: Stage;
-  readonly #openings = new WeakMap<object, Opening>();
+  schedulesConnects: boolean | undefined;
+  readonly #stage: RaceRuntime;
+  readonly #attemptByClient = new WeakMap<object, ConnectAttempt>();
   /** The first schedule in which a caller used a client that another one had connected. */
-  #first: Opening | undefined;
+  #firstSharedAttempt: ConnectAttempt | undefined;
 
-  constructor(stage: Stage) {
+  constructor(stage: RaceRuntime) {
     this.#stage = stage;
   }
 
-  get gap(): string | undefined {
-    if (this.areSteps !== undefined || !this.#first?.wasAwaited) return undefined;
+  get incompleteReason(): string | undefined {
+    if (this.schedulesConnects !== undefined || !this.#firstSharedAttempt?.wasAwaited) return undefined;
     return "only the first schedule connected the application's Redis client, so calls that overlap while it connects weren't tested. Close the client in `setup` to test that, or connect it there";
   }
 
   /** Returns whether this connection will be a step. */
-  noteConnect(client: object): boolean {
-    const { scheduled: actor, clock } = this.#stage;
-    if (actor?.hasBegun) this.#openings.set(client, { actor, clock, wasAwaited: true });
-    return this.areSteps === true && actor?.hasBegun === true;
+  recordConnect(client: object): boolean {
+    const { scheduledActor: actor, clock } = this.#stage;
+    if (actor?.hasCalledUserFunction) this.#attemptByClient.set(client, { actor, clock, wasAwaited: true });
+    return this.schedulesConnects === true && actor?.hasCalledUserFunction === true;
   }
 
-  noteUse({ client, isReady }: ClientControl): void {
-    const { scheduled, clock } = this.#stage;
-    const opening = this.#openings.get(client);
+  recordUse({ client, isReady }: ClientControl): void {
+    const { scheduledActor, clock } = this.#stage;
+    const opening = this.#attemptByClient.get(client);
     if (opening?.clock !== clock) return;
     opening.wasAwaited &&= isReady();
-    if (scheduled === undefined || scheduled === opening.actor) return;
-    this.#first ??= opening;
-    if (this.areSteps !== undefined || this.#first.clock === clock) return;
-    this.areSteps = true;
+    if (scheduledActor === undefined || scheduledActor === opening.actor) return;
+    this.#firstSharedAttempt ??= opening;
+    if (this.schedulesConnects !== undefined || this.#firstSharedAttempt.clock === clock) return;
+    this.schedulesConnects = true;
     this.#stage.hasLearned = true;
   }
 
   /** Returns the function that opens a new connection, or hands that to the scheduler. */
-  wrap(events: SocketEvents): () => void {
+  createConnectCallback(events: SocketEvents): () => void {
     const stage = this.#stage;
-    const actor = stage.scheduled;
-    if (!actor?.hasBegun) return () => events.opened();
+    const actor = stage.scheduledActor;
+    if (!actor?.hasCalledUserFunction) return () => events.onOpen();
     const stack = stage.captureStack();
     return () => {
-      if (!this.areSteps || !actor.isScheduled) return events.opened();
-      actor.hold({
+      if (!this.schedulesConnects || !actor.isScheduled) return events.onOpen();
+      actor.addPending({
         kind: 'reply',
         lane: events,
         name: 'connect',
         stack,
         access: () => undefined,
         isReady: () => true,
-        allows: () => false,
+        allowsFault: () => false,
         describe: () => 'connect()',
         run: (step) => {
           step.reply = () => 'connected';
           step.footprint.isGlobal = true;
-          stage.run({ actor }, () => events.opened());
+          stage.run({ actor }, () => events.onOpen());
         },
       });
     };

@@ -2,25 +2,25 @@
  * The server's end of a client's virtual socket. Handshake commands are answered immediately. Any other command from a
  * caller is held until the scheduler picks it, unless it was already held inside the client (see shared-clients.ts).
  */
-import { nextTick, nextTurn } from '../../../base/event-loop.ts';
+import { nextTick, realSetImmediate } from '../../../base/event-loop.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { RequestDecoder } from '../../../embedded/wire/decoder.ts';
 import { ReplyWriter } from '../../../embedded/wire/encoder.ts';
 import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';
-import type { Context, Stage } from '../runtime/current-caller.ts';
-import { Channel } from './channel.ts';
+import type { ActorContext, RaceRuntime } from '../runtime/current-caller.ts';
+import { SessionPeer } from './channel.ts';
 import { commandName } from './request-text.ts';
 import type { Argv, RedisServer, Request } from './server.ts';
 
-const HANDSHAKE = new Set(
+const HANDSHAKE_COMMANDS = new Set(
   'hello auth select client info ping command cluster readonly readwrite quit'.split(' '),
 );
 
 /** Whether a command concerns the connection rather than the data. */
 export function isHandshake(name: string): boolean {
-  return HANDSHAKE.has(name);
+  return HANDSHAKE_COMMANDS.has(name);
 }
 
 export interface OperationParts extends Pick<Operation, 'lane' | 'isReady' | 'run'> {
@@ -30,18 +30,18 @@ export interface OperationParts extends Pick<Operation, 'lane' | 'isReady' | 'ru
 
 /** The part of the RedisHost that its connections use. */
 export interface ConnectionHost {
-  readonly stage: Stage;
+  readonly stage: RaceRuntime;
   readonly server: RedisServer;
   readonly connections: Set<Connection>;
-  readonly successor: ConnectionHost;
-  claim(name: string): Step | undefined;
+  readonly latestHost: ConnectionHost;
+  takePickedStep(name: string): Step | undefined;
   createOperation(actor: Actor, argv: Argv, own: OperationParts): Operation;
-  noteFixedOrder(): void;
+  markFixedOrder(): void;
 }
 
-interface Queued {
+interface QueuedRequest {
   readonly request: Request;
-  readonly context: Context;
+  readonly context: ActorContext;
   /**
    * The operation that the scheduler must pick before this request runs. It is undefined for an unscheduled request,
    * which runs as soon as the requests before it have run.
@@ -58,64 +58,65 @@ export class Connection implements ClientConnection {
    */
   isLongLived = false;
   /** The server-side channel that runs the commands of all callers. Only set with the `sharesClient` option. */
-  pooled: Channel | undefined;
+  sharedPeer: SessionPeer | undefined;
   readonly #events: SocketEvents;
   readonly #writer = new ReplyWriter();
   #host: ConnectionHost;
   #decoder: RequestDecoder<Command>;
-  #channel: Channel;
+  #peer: SessionPeer;
   #isSuspended = false;
   #isInTransaction = false;
-  #queue: Queued[] = [];
+  #queue: QueuedRequest[] = [];
   /** Replies and messages that the client hasn't received yet. A late one holds up those behind it. */
-  #outbox: { readonly data: Buffer; readonly context: Context; isDue: boolean }[] = [];
+  #outbox: { readonly data: Buffer; readonly context: ActorContext; isDue: boolean }[] = [];
 
-  constructor(host: ConnectionHost, events: SocketEvents, open = () => events.opened()) {
+  constructor(host: ConnectionHost, events: SocketEvents, open = () => events.onOpen()) {
     this.#host = host;
     this.#events = events;
     this.opener = host.stage.context.actor;
-    this.#channel = new Channel(host.server, host.stage);
-    this.#decoder = new RequestDecoder(host.server.names);
-    nextTurn(open);
+    this.#peer = new SessionPeer(host.server, host.stage);
+    this.#decoder = new RequestDecoder(host.server.commandTable);
+    realSetImmediate(open);
   }
 
-  get channel(): Channel {
-    return this.pooled ?? this.#channel;
+  get peer(): SessionPeer {
+    return this.sharedPeer ?? this.#peer;
   }
 
   write(input: Buffer): void {
     if (this.#isSuspended) this.#resume();
-    this.#host.stage.noteActivity();
+    this.#host.stage.recordActivity();
     this.#decoder.feed(input, 0, input.length);
-    while (this.#decoder.next()) this.#accept({ argv: this.#decoder.argv, command: this.#decoder.command });
-    this.#decoder.retain();
+    while (this.#decoder.next())
+      this.#onRequest({ argv: this.#decoder.argv, command: this.#decoder.command });
+    this.#decoder.copyUnreadInput();
   }
 
-  #accept(request: Request): void {
+  #onRequest(request: Request): void {
     const { stage } = this.#host;
     const name = commandName(request.argv[0]);
-    const released = this.#host.claim(name);
-    const isFree = this.#queue.length === 0 && !this.channel.isBlocked;
+    const released = this.#host.takePickedStep(name);
+    const isFree = this.#queue.length === 0 && !this.peer.isBlocked;
     const isAboutData = this.#isInTransaction || !isHandshake(name);
     if (name === 'multi' || name === 'exec' || name === 'discard') this.#isInTransaction = name === 'multi';
-    if (released !== undefined) this.#channel.isShared = true;
+    if (released !== undefined) this.#peer.isShared = true;
     if (released !== undefined && isFree) {
       this.#run({ request, context: { actor: released.actor } }, released);
       return;
     }
-    const actor = released?.actor ?? stage.scheduled;
+    const actor = released?.actor ?? stage.scheduledActor;
     if (actor === undefined) stage.seeded.push(() => request.argv.join(' '));
     if (actor === undefined || !isAboutData) {
       this.#queue.push({ request, context: stage.context });
       this.#runUnscheduled();
-    } else this.#hold(request, actor);
+    } else this.#queueForScheduler(request, actor);
   }
 
-  #hold(request: Request, actor: Actor): void {
+  #queueForScheduler(request: Request, actor: Actor): void {
     const operation = this.#host.createOperation(actor, request.argv, {
       lane: this,
-      sharedConnection: this.pooled,
-      isReady: () => this.#queue[0] === queued && !this.channel.isBlocked,
+      sharedConnection: this.sharedPeer,
+      isReady: () => this.#queue[0] === queued && !this.peer.isBlocked,
       run: (step) => {
         // The request is no longer queued if the client closed the connection earlier in this step.
         if (this.#queue[0] !== queued) return;
@@ -126,9 +127,9 @@ export class Connection implements ClientConnection {
     });
     const queued = { request, context: { actor }, operation };
     if (this.#queue.some((each) => each.operation !== undefined && each.context.actor !== actor))
-      this.#host.noteFixedOrder();
+      this.#host.markFixedOrder();
     this.#queue.push(queued);
-    actor.hold(operation);
+    actor.addPending(operation);
   }
 
   /**
@@ -136,42 +137,39 @@ export class Connection implements ClientConnection {
    * that does, because replies must be sent in order.
    */
   #runUnscheduled(): void {
-    while (
-      this.#queue[0] !== undefined &&
-      this.#queue[0].operation === undefined &&
-      !this.#channel.isBlocked
-    ) {
-      const queued = this.#queue.shift() as Queued;
+    while (this.#queue[0] !== undefined && this.#queue[0].operation === undefined && !this.#peer.isBlocked) {
+      const queued = this.#queue.shift() as QueuedRequest;
       this.#run(queued, undefined);
     }
   }
 
-  #run({ request, context }: Queued, step: Step | undefined): void {
-    const channel = step === undefined ? this.#channel : this.channel;
-    const { resp, db } = this.#channel.session;
+  #run({ request, context }: QueuedRequest, step: Step | undefined): void {
+    const channel = step === undefined ? this.#peer : this.peer;
+    const { resp, db } = this.#peer.session;
     Object.assign(channel.session, { resp, db });
     if (/^[ps]?subscribe$/.test(commandName(request.argv[0]))) context.actor.isSubscribed = true;
     const isLost = step?.fault === 'lost reply';
     channel.run(request, step ?? context.step, (reply) => {
       // The replies inside a transaction belong to the same step, so only the last one can be late.
-      if (!isLost) this.#send(reply, channel, context, step?.continuation === undefined ? step : undefined);
+      if (!isLost)
+        this.#sendReply(reply, channel, context, step?.continuation === undefined ? step : undefined);
     });
-    if (isLost && channel.session.transaction === undefined) this.#break(context);
+    if (isLost && channel.session.transaction === undefined) this.#resetConnection(context);
   }
 
   /**
    * Delivers a reply in the next tick. Clients don't expect one before `write` returns, and the engine may be in the
    * middle of a command.
    */
-  #send(reply: Reply, { session }: Channel, context: Context, step: Step | undefined): void {
+  #sendReply(reply: Reply, { session }: SessionPeer, context: ActorContext, step: Step | undefined): void {
     this.#writer.write(reply, session.resp);
     const data = Buffer.from(this.#writer.view());
     this.#writer.reset();
     const entry = { data, context, isDue: false };
     this.#outbox.push(entry);
-    this.#host.stage.replies.deliver(step, () => {
+    this.#host.stage.lateReplies.deliver(step, () => {
       entry.isDue = true;
-      context.actor.activity++;
+      context.actor.activityCount++;
       nextTick(() => this.#flush());
     });
   }
@@ -181,17 +179,17 @@ export class Connection implements ClientConnection {
       const { data, context } = entry;
       this.#outbox.shift();
       if (this.#isSuspended || context.actor.hasCrashed) continue;
-      this.#host.stage.run(context, () => this.#events.received(data));
+      this.#host.stage.run(context, () => this.#events.onData(data));
       this.#runUnscheduled();
     }
   }
 
-  #break(context: Context): void {
+  #resetConnection(context: ActorContext): void {
     // Break the connection in the next tick, so that the other commands of this step still run.
     nextTick(() => {
-      this.pooled?.reset();
+      this.sharedPeer?.reset();
       this.close();
-      this.#host.stage.run(context, () => this.#events.failed('ECONNRESET'));
+      this.#host.stage.run(context, () => this.#events.onError('ECONNRESET'));
     });
   }
 
@@ -206,14 +204,14 @@ export class Connection implements ClientConnection {
   }
 
   #resume(): void {
-    const { resp, db } = this.#channel.session;
-    this.#host = this.#host.successor;
+    const { resp, db } = this.#peer.session;
+    this.#host = this.#host.latestHost;
     const { server, stage } = this.#host;
-    this.#channel = new Channel(server, stage);
-    this.#decoder = new RequestDecoder(server.names);
-    this.#channel.session.resp = resp;
-    server.select(this.#channel.session, db.index);
-    this.pooled = undefined;
+    this.#peer = new SessionPeer(server, stage);
+    this.#decoder = new RequestDecoder(server.commandTable);
+    this.#peer.session.resp = resp;
+    server.select(this.#peer.session, db.index);
+    this.sharedPeer = undefined;
     this.#isSuspended = false;
     this.isLongLived = true;
     this.#host.connections.add(this);
@@ -221,13 +219,13 @@ export class Connection implements ClientConnection {
 
   end(): void {
     this.close();
-    nextTurn(() => this.#events.ended());
+    realSetImmediate(() => this.#events.onEnd());
   }
 
   close(): void {
     for (const { context, operation } of this.#queue.splice(0))
-      if (operation !== undefined) context.actor.withdraw([operation]);
-    this.#channel.disconnect();
+      if (operation !== undefined) context.actor.removePending([operation]);
+    this.#peer.disconnect();
     this.#host.connections.delete(this);
   }
 }

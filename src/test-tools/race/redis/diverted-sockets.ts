@@ -11,12 +11,12 @@ import { commandName } from './request-text.ts';
 import type { Argv } from './server.ts';
 
 /** The commands of a replica in this process, which isn't part of the test. */
-const REPLICATION = new Set(['replconf', 'psync']);
+const REPLICATION_COMMANDS = new Set(['replconf', 'psync']);
 
 export class DivertedSockets {
   readonly #host: ConnectionHost;
   readonly #connections = new Map<Socket, Connection>();
-  readonly #resp3 = new WeakSet<Socket>();
+  readonly #resp3Sockets = new WeakSet<Socket>();
 
   constructor(host: ConnectionHost) {
     this.#host = host;
@@ -34,13 +34,13 @@ export class DivertedSockets {
   }
 
   #isOnlyHandshake(socket: Socket, data: Buffer): boolean {
-    const decoder = new RequestDecoder(this.#host.server.names);
+    const decoder = new RequestDecoder(this.#host.server.commandTable);
     decoder.feed(data, 0, data.length);
     let decodedBytes = 0;
     while (decoder.next()) {
       const name = commandName(decoder.argv[0]);
-      if (!isHandshake(name) && !REPLICATION.has(name)) return false;
-      if (name === 'hello' && decoder.argv[1] === '3') this.#resp3.add(socket);
+      if (!isHandshake(name) && !REPLICATION_COMMANDS.has(name)) return false;
+      if (name === 'hello' && decoder.argv[1] === '3') this.#resp3Sockets.add(socket);
       decodedBytes += encodedLength(decoder.argv);
     }
     return decodedBytes === data.length;
@@ -49,14 +49,14 @@ export class DivertedSockets {
   #open(socket: Socket): Connection {
     const destroy = () => void socket.destroy();
     const events = {
-      opened() {},
-      received: (bytes: Buffer) => void socket.push(bytes),
-      ended: destroy,
-      failed: destroy,
+      onOpen() {},
+      onData: (bytes: Buffer) => void socket.push(bytes),
+      onEnd: destroy,
+      onError: destroy,
     };
     const connection = new Connection(this.#host, events);
     connection.isLongLived = true;
-    if (this.#resp3.has(socket)) connection.channel.session.resp = 3;
+    if (this.#resp3Sockets.has(socket)) connection.peer.session.resp = 3;
     this.#connections.set(socket, connection);
     this.#host.connections.add(connection);
     socket.once('close', () => connection.close());
@@ -64,9 +64,9 @@ export class DivertedSockets {
   }
 
   /** Makes a client reconnect if its real server has missed a SELECT or SUBSCRIBE. The others just carry on. */
-  giveBack(): void {
-    for (const [socket, { channel }] of this.#connections)
-      if (channel.session.db.index !== 0 || channel.session.isSubscribed) socket.destroy();
+  restoreSockets(): void {
+    for (const [socket, { peer }] of this.#connections)
+      if (peer.session.db.index !== 0 || peer.session.isSubscribed) socket.destroy();
   }
 }
 

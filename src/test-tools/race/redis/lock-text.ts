@@ -6,7 +6,7 @@ import { loadScripts, type ScriptName } from '../../../locks/redlock/core/script
 
 const DEFAULT_PREFIX = 'lock:';
 /** The scripts whose name isn't the operation that the user asked for. */
-const VERBS: Partial<Record<ScriptName, string>> = {
+const OPERATION_BY_SCRIPT: Partial<Record<ScriptName, string>> = {
   wait: 'acquire',
   share: 'acquire shared',
   unlock: 'release',
@@ -25,7 +25,7 @@ export function describeLockScript(sha: string, keys: readonly ByteString[]): st
   const resources = findResources(keys.map((key) => toText(key)));
   return resources.length === 0
     ? `lock ${name}`
-    : `${VERBS[name as ScriptName] ?? name} ${resources.join(', ')}`;
+    : `${OPERATION_BY_SCRIPT[name as ScriptName] ?? name} ${resources.join(', ')}`;
 }
 
 function findResources(keys: readonly string[]): readonly string[] {

@@ -17,21 +17,21 @@ import {
 import { quoteArgument } from '../../../base/split-arguments.ts';
 
 /** Formats a reply on one line, such as `nil`, `3`, `[a, b]` or `{name: alice}`. */
-export function showReply(reply: Reply): string {
-  const text = showInFull(reply);
+export function formatReply(reply: Reply): string {
+  const text = formatFullReply(reply);
   return text.includes('\n') ? `${text.slice(0, text.search(/\r?\n/))}…` : text;
 }
 
-export function showInFull(reply: Reply): string {
+export function formatFullReply(reply: Reply): string {
   if (reply === null || reply instanceof NullArray) return 'nil';
-  if (typeof reply === 'string') return showArgument(reply);
+  if (typeof reply === 'string') return formatArgument(reply);
   if (typeof reply !== 'object') return String(reply);
-  if (isList(reply)) return `[${reply.map(showInFull).join(', ')}]`;
-  if (reply instanceof SetReply) return `{${reply.items.map(showInFull).join(', ')}}`;
-  if (reply instanceof Push) return `[${reply.items.map(showInFull).join(', ')}]`;
-  if (reply instanceof Sequence) return reply.replies.map(showInFull).join(', ');
-  if (reply instanceof MapReply) return `{${showPairs(reply.flat)}}`;
-  if (reply instanceof Attributed) return showInFull(reply.reply);
+  if (isList(reply)) return `[${reply.map(formatFullReply).join(', ')}]`;
+  if (reply instanceof SetReply) return `{${reply.items.map(formatFullReply).join(', ')}}`;
+  if (reply instanceof Push) return `[${reply.items.map(formatFullReply).join(', ')}]`;
+  if (reply instanceof Sequence) return reply.replies.map(formatFullReply).join(', ');
+  if (reply instanceof MapReply) return `{${formatPairs(reply.flat)}}`;
+  if (reply instanceof Attributed) return formatFullReply(reply.reply);
   if (reply instanceof Double) return String(reply.text ?? reply.value);
   if (reply instanceof BigNumber) return reply.digits;
   if (reply instanceof Status || reply instanceof ErrorReply || reply instanceof Verbatim)
@@ -43,9 +43,9 @@ function isList(reply: Reply): reply is readonly Reply[] {
   return Array.isArray(reply);
 }
 
-function showPairs(flat: readonly Reply[]): string {
+function formatPairs(flat: readonly Reply[]): string {
   const pairs = flat.flatMap((field, at) =>
-    at % 2 === 0 ? [`${showInFull(field)}: ${showInFull(flat[at + 1] as Reply)}`] : [],
+    at % 2 === 0 ? [`${formatFullReply(field)}: ${formatFullReply(flat[at + 1] as Reply)}`] : [],
   );
   return pairs.join(', ');
 }
@@ -54,7 +54,7 @@ function showPairs(flat: readonly Reply[]): string {
  * Formats an argument, and quotes it if it is binary or contains spaces or punctuation. JSON gets single quotes, so
  * that it needs no escaping.
  */
-export function showArgument(argument: ByteString): string {
+export function formatArgument(argument: ByteString): string {
   const text = toText(argument);
   if (/^[[{][^\x00-\x1f\x7f\ufffd]*[\]}]$/.test(text)) return `'${text}'`;
   return /^[^\s"'[\]{},\x00-\x1f\x7f\ufffd]+$/.test(text) ? text : quoteArgument(argument);

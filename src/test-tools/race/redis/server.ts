@@ -1,6 +1,6 @@
 /** The embedded Redis on which schedules run. It is emptied before each one, and records which keys each step touches. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { nextTurn } from '../../../base/event-loop.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
 import { type Peer, type Session, SILENT_PEER } from '../../../embedded/core/client/session.ts';
@@ -9,14 +9,14 @@ import type { EffectGroup } from '../../../embedded/core/command/effect.ts';
 import { keyPositions } from '../../../embedded/core/command/key-spec.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import { optionsFromEnvironment } from '../../../embedded/engine/option/environment.ts';
-import { namesOf } from '../../../embedded/network/command-names.ts';
+import { getNameTable } from '../../../embedded/network/command-names.ts';
 import type { NameTable } from '../../../embedded/wire/name-table.ts';
-import { commandsOfServer } from '../../testing/client-commands.ts';
-import { clusterCommand } from '../../testing/cluster.ts';
+import { createStandaloneCommands } from '../../testing/client-commands.ts';
+import { createClusterCommand } from '../../testing/cluster.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
-import type { Stage } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
 import { runsLockScript } from './lock-text.ts';
-import { showArgument } from './reply-text.ts';
+import { formatArgument } from './reply-text.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
 export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
@@ -25,9 +25,9 @@ export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
  * Resource names for shared state other than a single key. They can't collide with keys, whose names start with a
  * database number.
  */
-export const ALL_KEYS = 'all keys';
-const CHANNELS = 'pub/sub channels';
-const REPLICATION = 'replication';
+export const ALL_KEYS_RESOURCE = 'all keys';
+const PUBSUB_RESOURCE = 'pub/sub channels';
+const REPLICATION_RESOURCE = 'replication';
 
 export type Argv = readonly ByteString[];
 
@@ -42,54 +42,55 @@ export function resourceName({ db, key }: KeyLocation): string {
 
 export class RedisServer {
   readonly engine: Engine;
-  readonly names: NameTable<Command>;
+  readonly commandTable: NameTable<Command>;
   /** Counts the commands, scripts and transactions that have changed data. */
   writes = 0;
   /** The messages that the callers have published in this schedule, except those of tidelock's locks. */
-  messages: Write[] = [];
-  readonly #stage: Stage;
-  readonly #inspector: Session;
+  publishedMessages: Write[] = [];
+  readonly #stage: RaceRuntime;
+  readonly #inspectorSession: Session;
   /** For the `lag` fault: a replica that always lacks the last write. */
   readonly #replica: RedisServer | undefined;
-  #unreplicated: EffectGroup | undefined;
+  #unreplicatedWrite: EffectGroup | undefined;
   /** The scheduled request that is running, and its footprint. */
-  #running: { readonly request: Request; readonly footprint: Footprint } | undefined;
+  #runningRequest: { readonly request: Request; readonly footprint: Footprint } | undefined;
 
-  constructor(stage: Stage, { hasReplica = false } = {}) {
+  constructor(stage: RaceRuntime, { hasReplica = false } = {}) {
     this.#stage = stage;
-    this.engine = new Engine({ world: engineWorld(stage), ...optionsFromEnvironment() });
+    this.engine = new Engine({ world: createEngineWorld(stage), ...optionsFromEnvironment() });
     const { core } = this.engine;
     this.#replica = hasReplica ? new RedisServer(stage) : undefined;
-    this.#inspector = this.open(SILENT_PEER);
-    this.#inspector.resp = 3;
+    this.#inspectorSession = this.open(SILENT_PEER);
+    this.#inspectorSession.resp = 3;
     // Any credentials are accepted, and cluster clients find a single node.
-    const commands = commandsOfServer(core);
-    const cluster = clusterCommand(SERVER_ADDRESS);
-    this.names = namesOf({ get: (name) => (name === 'cluster' ? cluster : commands.get(name)) });
+    const commands = createStandaloneCommands(core);
+    const cluster = createClusterCommand(SERVER_ADDRESS);
+    this.commandTable = getNameTable({ get: (name) => (name === 'cluster' ? cluster : commands.get(name)) });
     // Record keys in `invoke`, because every command passes through it, including those inside transactions and
     // scripts.
     const invoke = core.executor.invoke.bind(core.executor);
     core.executor.invoke = (command, argv) => {
-      if (this.#running !== undefined) {
-        noteKeys(this.#running.footprint, core.executor.ctx.db.index, { command, argv });
-        if (/^s?publish$/.test(command.name)) this.#noteMessage(argv, this.#running.request);
+      if (this.#runningRequest !== undefined) {
+        addKeysToFootprint(this.#runningRequest.footprint, core.executor.ctx.db.index, { command, argv });
+        if (/^s?publish$/.test(command.name))
+          this.#recordPublishedMessage(argv, this.#runningRequest.request);
       }
       return invoke(command, argv);
     };
     core.effects.listen((group) => {
       this.writes++;
       this.replicate();
-      this.#unreplicated = group;
+      this.#unreplicatedWrite = group;
     });
   }
 
-  #noteMessage([, ...args]: Argv, { command, argv }: Request): void {
+  #recordPublishedMessage([, ...args]: Argv, { command, argv }: Request): void {
     // Libraries publish from their scripts to wake a waiting client, which only happens if calls overlap.
     const mayBeHarmless = command?.group === 'scripting';
     if (mayBeHarmless && runsLockScript(argv)) return;
-    this.messages.push({
+    this.publishedMessages.push({
       kind: 'message',
-      text: `PUBLISH ${args.map(showArgument).join(' ')}`,
+      text: `PUBLISH ${args.map(formatArgument).join(' ')}`,
       mayBeHarmless,
     });
   }
@@ -112,13 +113,13 @@ export class RedisServer {
     session.db = this.engine.core.keyspace.databases[db] ?? session.db;
   }
 
-  find(argv: Argv): Command | undefined {
+  findCommand(argv: Argv): Command | undefined {
     return this.engine.core.commands.find(argv[0] as ByteString);
   }
 
   /** Returns the most that a command can touch. */
   predictAccess(argv: Argv): Access {
-    const command = this.find(argv);
+    const command = this.findCommand(argv);
     if (command === undefined) return { store: 'redis' };
     // Other callers' steps cause the replies to these commands, at any time.
     if (command.mask & FLAGS.blocking || /^[ps]?subscribe$/.test(command.name)) return { store: 'memory' };
@@ -133,33 +134,33 @@ export class RedisServer {
     if (footprint === undefined) return executor.execute(session, request.command, request.argv);
     const { writes } = this;
     const own = new Footprint();
-    this.#running = { request, footprint: own };
+    this.#runningRequest = { request, footprint: own };
     const reply = executor.execute(session, request.command, request.argv);
-    this.#running = undefined;
+    this.#runningRequest = undefined;
     const hasWritten = this.writes !== writes || reply === undefined;
-    if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION);
+    if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION_RESOURCE);
     for (const name of own.reads) footprint.reads.add(name);
     for (const name of own.intents) {
       footprint.intents.add(name);
-      footprint[hasWritten || name === CHANNELS ? 'writes' : 'reads'].add(name);
+      footprint[hasWritten || name === PUBSUB_RESOURCE ? 'writes' : 'reads'].add(name);
     }
     footprint.isGlobal ||= own.isGlobal;
     return reply;
   }
 
   get isReplicaBehind(): boolean {
-    return this.#replica !== undefined && this.#unreplicated !== undefined;
+    return this.#replica !== undefined && this.#unreplicatedWrite !== undefined;
   }
 
   readFromReplica({ db }: Session, { argv }: Request, footprint: Footprint): Reply | undefined {
     footprint.isGlobal = true;
-    return this.#replica?.ask(db.index, ...argv);
+    return this.#replica?.runInternalCommand(db.index, ...argv);
   }
 
   /** Lets the replica catch up. */
   replicate(): void {
-    for (const { db, argv } of this.#unreplicated ?? []) this.#replica?.ask(db, ...argv);
-    this.#unreplicated = undefined;
+    for (const { db, argv } of this.#unreplicatedWrite ?? []) this.#replica?.runInternalCommand(db, ...argv);
+    this.#unreplicatedWrite = undefined;
   }
 
   /** Times out a blocked command. */
@@ -169,10 +170,10 @@ export class RedisServer {
   }
 
   /** Runs a command on the explorer's own session, outside any schedule. */
-  ask(db: number, ...args: readonly string[]): Reply {
+  runInternalCommand(db: number, ...args: readonly string[]): Reply {
     const argv = args.map(bytes);
-    this.select(this.#inspector, db);
-    return this.execute(this.#inspector, { argv, command: this.find(argv) }) as Reply;
+    this.select(this.#inspectorSession, db);
+    return this.execute(this.#inspectorSession, { argv, command: this.findCommand(argv) }) as Reply;
   }
 
   get keys(): readonly KeyLocation[] {
@@ -182,20 +183,20 @@ export class RedisServer {
   }
 
   /** The keys that have a TTL. */
-  get expiring(): readonly KeyLocation[] {
-    return this.keys.filter(({ db, key }) => (this.ask(db, 'PTTL', key) as number) >= 0);
+  get keysWithTtl(): readonly KeyLocation[] {
+    return this.keys.filter(({ db, key }) => (this.runInternalCommand(db, 'PTTL', key) as number) >= 0);
   }
 
   /** Copies the data and functions, and returns a function that adds them again after `reset`. */
-  copyData(): () => void {
-    const functions = this.ask(0, 'FUNCTION', 'DUMP') as ByteString;
+  snapshotData(): () => void {
+    const functions = this.runInternalCommand(0, 'FUNCTION', 'DUMP') as ByteString;
     const keys = this.keys.map(({ db, key }) => {
-      const ttlMs = String(Math.max(0, this.ask(db, 'PTTL', key) as number));
-      return { db, words: [key, ttlMs, this.ask(db, 'DUMP', key) as ByteString] };
+      const ttlMs = String(Math.max(0, this.runInternalCommand(db, 'PTTL', key) as number));
+      return { db, words: [key, ttlMs, this.runInternalCommand(db, 'DUMP', key) as ByteString] };
     });
     return () => {
-      this.ask(0, 'FUNCTION', 'RESTORE', functions);
-      for (const { db, words: args } of keys) this.ask(db, 'RESTORE', ...args);
+      this.runInternalCommand(0, 'FUNCTION', 'RESTORE', functions);
+      for (const { db, words: args } of keys) this.runInternalCommand(db, 'RESTORE', ...args);
     };
   }
 
@@ -204,9 +205,9 @@ export class RedisServer {
    * them.
    */
   reset(): void {
-    this.messages = [];
-    this.ask(0, 'FLUSHALL');
-    this.ask(0, 'FUNCTION', 'FLUSH');
+    this.publishedMessages = [];
+    this.runInternalCommand(0, 'FLUSHALL');
+    this.runInternalCommand(0, 'FUNCTION', 'FLUSH');
   }
 }
 
@@ -216,7 +217,7 @@ export interface Request {
 }
 
 /** The engine needs no timers, because the scheduler ends blocking commands itself. */
-function engineWorld(stage: Stage): World {
+function createEngineWorld(stage: RaceRuntime): World {
   return {
     nowMs: () => stage.clock.nowMs,
     nowMicros: () => stage.clock.nowMs * 1000,
@@ -225,7 +226,7 @@ function engineWorld(stage: Stage): World {
     random: () => 0.5,
     randomName: (size) => '00'.repeat(size),
     setTimer: () => ({ cancel: () => {} }),
-    defer: nextTurn,
+    defer: realSetImmediate,
   };
 }
 
@@ -234,7 +235,7 @@ function hasUndeclaredKeys({ group, name }: Command): boolean {
   return group === 'scripting' || name === 'sort' || name === 'sort_ro';
 }
 
-function noteKeys(
+function addKeysToFootprint(
   footprint: Footprint,
   db: number,
   { command, argv }: { command: Command; argv: Argv },
@@ -242,7 +243,7 @@ function noteKeys(
   // Don't record the keys that a script declares. They matter only if the script's commands use them, and those
   // commands are recorded themselves.
   if (command.group === 'scripting') return;
-  if (command.group === 'pubsub') footprint.intents.add(CHANNELS);
+  if (command.group === 'pubsub') footprint.intents.add(PUBSUB_RESOURCE);
   let count = 0;
   for (const spec of command.keys ?? []) {
     const flags = spec.flagsOf?.(argv) ?? spec.flags;
@@ -257,5 +258,5 @@ function noteKeys(
   if ((count > 0 && !hasUndeclaredKeys(command)) || (command.mask & (FLAGS.write | FLAGS.readonly)) === 0)
     return;
   footprint.isGlobal = true;
-  footprint[command.mask & FLAGS.write ? 'intents' : 'reads'].add(ALL_KEYS);
+  footprint[command.mask & FLAGS.write ? 'intents' : 'reads'].add(ALL_KEYS_RESOURCE);
 }

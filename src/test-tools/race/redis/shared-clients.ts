@@ -15,7 +15,7 @@ import { isHandshake } from './connection.ts';
 import type { RedisHost } from './host.ts';
 import { commandName } from './request-text.ts';
 
-interface Usage {
+interface ClientOrigin {
   /** The actor that connected the client, if one did. */
   readonly owner: Actor | undefined;
   /** The clock of the schedule in which the client connected, which identifies that schedule. */
@@ -23,17 +23,20 @@ interface Usage {
 }
 
 /** The key of a global property that exists while `tidelock/register` is active (see test-tools/testing/global-servers.ts). */
-const SERVERS = Symbol.for('tidelock.servers');
+const REGISTERED_SERVERS_KEY = Symbol.for('tidelock.servers');
 
 /** Clients whose latest connection was to an exploration's server. They look connected, but have no server of their own. */
-const serverless = oncePerProcess('race clients', () => new WeakSet<object>());
+const clientsWithoutServer = oncePerProcess('race clients', () => new WeakSet<object>());
 
 export class SharedClients implements CommandRouter {
   readonly host: RedisHost;
   /** Clients that are connected to the embedded server. */
-  readonly #usages = new WeakMap<object, Usage>();
+  readonly #originByClient = new WeakMap<object, ClientOrigin>();
   /** The application's long-lived clients, and whether each was connected to a server before the exploration. */
-  readonly #borrowed = new Map<object, { readonly control: ClientControl; readonly hadServer: boolean }>();
+  readonly #redirectedClients = new Map<
+    object,
+    { readonly control: ClientControl; readonly hadServer: boolean }
+  >();
 
   constructor(host: RedisHost) {
     this.host = host;
@@ -44,24 +47,24 @@ export class SharedClients implements CommandRouter {
   }
 
   nameScript(sha: string, name: string): void {
-    this.host.text.nameScript(sha, name);
+    this.host.requestFormatter.nameScript(sha, name);
   }
 
   openSocket(): ReturnType<RedisHost['openSocket']> {
     return this.host.openSocket();
   }
 
-  noteChange(): void {
+  onHookChange(): void {
     this.host.stage.hasLearned = true;
   }
 
-  noteConnect(client: object): void {
-    const { origin: owner, clock } = this.host.stage;
-    const isStep = this.host.connects.noteConnect(client);
-    if (this.#usages.has(client)) return;
+  onConnect(client: object): void {
+    const { originActor: owner, clock } = this.host.stage;
+    const isStep = this.host.connectSteps.recordConnect(client);
+    if (this.#originByClient.has(client)) return;
     // Other callers may use the client as soon as it is connected, so its commands must be held like theirs.
-    this.#usages.set(client, { owner: isStep ? undefined : owner, clock });
-    serverless.add(client);
+    this.#originByClient.set(client, { owner: isStep ? undefined : owner, clock });
+    clientsWithoutServer.add(client);
   }
 
   /**
@@ -71,17 +74,24 @@ export class SharedClients implements CommandRouter {
   adopt(control: ClientControl): boolean {
     const { stage } = this.host;
     const { client } = control;
-    const usage = this.#usages.get(client);
-    this.host.connects.noteUse(control);
+    const usage = this.#originByClient.get(client);
+    this.host.connectSteps.recordUse(control);
     if (usage === undefined) {
-      this.#usages.set(client, { owner: undefined, clock: stage.clock });
-      this.#borrowed.set(client, { control, hadServer: control.isReady() && !serverless.has(client) });
-      stage.runUnscheduled(() => control.redial());
+      this.#originByClient.set(client, { owner: undefined, clock: stage.clock });
+      this.#redirectedClients.set(client, {
+        control,
+        hadServer: control.isReady() && !clientsWithoutServer.has(client),
+      });
+      stage.runUnscheduled(() => control.reconnect());
       stage.hasLearned = true;
       return true;
     }
-    if (usage.clock !== stage.clock && stage.scheduled !== undefined && !this.#borrowed.has(client))
-      this.#borrowed.set(client, { control, hadServer: false });
+    if (
+      usage.clock !== stage.clock &&
+      stage.scheduledActor !== undefined &&
+      !this.#redirectedClients.has(client)
+    )
+      this.#redirectedClients.set(client, { control, hadServer: false });
     return usage.owner !== stage.context.actor;
   }
 
@@ -92,7 +102,7 @@ export class SharedClients implements CommandRouter {
   intercept(control: ClientControl, command: OutgoingCommand): boolean {
     const { host } = this;
     const name = commandName(command.name);
-    const actor = host.stage.scheduled;
+    const actor = host.stage.scheduledActor;
     const lane = control.client;
     // Connection commands such as PING normally bypass the scheduler. They must still queue behind the caller's held
     // commands, unless the client is reconnecting and needs its handshake first.
@@ -101,10 +111,10 @@ export class SharedClients implements CommandRouter {
     const isShared = this.adopt(control);
     if (actor === undefined) return false;
     if (!isShared) {
-      host.noteCallSite(actor, name);
+      host.recordCallSite(actor, name);
       return false;
     }
-    const operation = host.createOperation(actor, command.words().map(toBytes), {
+    const operation = host.createOperation(actor, command.argv().map(toBytes), {
       lane,
       sharedConnection: lane,
       isReady: () => control.isReady() || control.isClosed(),
@@ -112,11 +122,11 @@ export class SharedClients implements CommandRouter {
         if (control.isReady()) host.release(name, step);
         // A deferred reply must not hold up the socket, so it waits inside the client.
         step.isLate &&= !step.isDeferred;
-        const defer = (settle: () => void) => host.stage.replies.hold(step, settle);
+        const defer = (settle: () => void) => host.stage.lateReplies.hold(step, settle);
         host.stage.run({ actor }, () => command.send(step.isDeferred ? defer : undefined));
       },
     });
-    actor.hold(operation);
+    actor.addPending(operation);
     return true;
   }
 
@@ -124,16 +134,16 @@ export class SharedClients implements CommandRouter {
    * Reconnects the application's clients to their own server, and returns them. Clients that never had a server are
    * left disconnected, because they would retry forever.
    */
-  giveBack(): readonly ClientControl[] {
+  restoreClients(): readonly ClientControl[] {
     const reconnecting: ClientControl[] = [];
-    for (const { control, hadServer } of this.#borrowed.values()) {
+    for (const { control, hadServer } of this.#redirectedClients.values()) {
       if (control.isClosed()) continue;
-      if (hadServer || SERVERS in globalThis) reconnecting.push(control);
-      else control.rest?.();
+      if (hadServer || REGISTERED_SERVERS_KEY in globalThis) reconnecting.push(control);
+      else control.disconnectUntilNextCommand?.();
     }
     for (const control of reconnecting) {
-      serverless.delete(control.client);
-      control.redial();
+      clientsWithoutServer.delete(control.client);
+      control.reconnect();
     }
     return reconnecting;
   }

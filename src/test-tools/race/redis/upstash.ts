@@ -1,23 +1,27 @@
 /** Answers the REST requests of `@upstash/redis` from the embedded server. Their commands are scheduled like any others. */
 import type { Reply } from '../../../base/reply.ts';
-import type { Send } from '../../../embedded/upstash/dialect.ts';
+import type { SendCommands } from '../../../embedded/upstash/dialect.ts';
 import { readCall, toResponse } from '../../../embedded/upstash/fetch.ts';
 import { failureResponse } from '../../../embedded/upstash/rest-session.ts';
 import { runCall } from '../../../embedded/upstash/run-call.ts';
 import type { Patches } from '../../intercept/base/patches.ts';
 import { interceptFetch } from '../../intercept/fetch-hook.ts';
 import type { Step } from '../runtime/actor.ts';
-import { Channel } from './channel.ts';
+import { SessionPeer } from './channel.ts';
 import type { RedisHost } from './host.ts';
 import type { Argv } from './server.ts';
 
 export function patchUpstash(host: RedisHost, environment: NodeJS.ProcessEnv, patches: Patches): void {
   patches.wrap(globalThis, 'fetch', (original) =>
-    interceptFetch(original as typeof fetch, environment, () => (request) => answer(host, request)),
+    interceptFetch(
+      original as typeof fetch,
+      environment,
+      () => (request) => handleRestRequest(host, request),
+    ),
   );
 }
 
-async function answer(host: RedisHost, request: Request): Promise<Response> {
+async function handleRestRequest(host: RedisHost, request: Request): Promise<Response> {
   const { core } = host.server.engine;
   const call = await readCall(request).catch((error: unknown) => failureResponse(core, error));
   if (!('kind' in call)) return toResponse(call, 0);
@@ -30,11 +34,11 @@ async function answer(host: RedisHost, request: Request): Promise<Response> {
  * Returns a function that runs the commands of one REST request. Each request gets its own session, because the
  * protocol is stateless.
  */
-function createSender(host: RedisHost): Send {
+function createSender(host: RedisHost): SendCommands {
   return (commands) =>
     new Promise((resolve, reject) => {
       const { stage, server } = host;
-      const channel = new Channel(server, stage);
+      const channel = new SessionPeer(server, stage);
       channel.session.isUpstash = true;
       const replies: Reply[] = [];
       let isLost = false;
@@ -45,15 +49,15 @@ function createSender(host: RedisHost): Send {
       };
       const run = (argv: Argv, step: Step | undefined) => {
         isLost ||= step?.fault === 'lost reply';
-        channel.run({ argv, command: server.find(argv) }, step, (reply) => {
-          if (replies.push(reply) === commands.length) stage.replies.deliver(step, finish);
+        channel.run({ argv, command: server.findCommand(argv) }, step, (reply) => {
+          if (replies.push(reply) === commands.length) stage.lateReplies.deliver(step, finish);
         });
       };
-      const actor = stage.scheduled;
+      const actor = stage.scheduledActor;
       for (const argv of commands)
         if (actor === undefined) run(argv, stage.context.step);
         else
-          actor.hold(
+          actor.addPending(
             host.createOperation(actor, argv, {
               lane: channel,
               isReady: () => true,
@@ -61,6 +65,6 @@ function createSender(host: RedisHost): Send {
             }),
           );
       if (commands.length === 0) finish();
-      stage.noteActivity();
+      stage.recordActivity();
     });
 }

@@ -1,82 +1,83 @@
 /** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
 import { callerLetter } from '../runtime/actor.ts';
 import type { Budget } from '../search/budget.ts';
-import { type Coverage, MEMORY_PREEMPTIONS } from '../search/explorer.ts';
+import { type Coverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
 import { describeGuess } from './guess.ts';
 
 const MAX_NAMES_SHOWN = 5;
-const REUSED_SETUP =
+const REUSED_SETUP_WARNING =
   '`setup` does something different each time, so the Redis data of one call was used for all schedules. Make `setup` repeatable, so that it can reset your variables too';
-const NO_WRITES =
+const NO_WRITES_WARNING =
   'no caller changed anything in any schedule, so they may never reach the code that you want to test. Check the rows that `setup` creates. If they have to be due, date them a minute back, because `Date` stands still while the clock of the database runs on';
 
-export interface Gaps {
+export interface SearchCaveats {
   /** The reasons why the search was incomplete. */
-  readonly gaps: readonly string[];
+  readonly incompleteReasons: readonly string[];
   /** Signs that a complete search may not have tested what the user meant it to. */
-  readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /** @throws Error if the test checked nothing, so that it couldn't have found a race */
-export function findGaps(runner: Runner, coverage: Coverage): Gaps {
-  const { io, host, databases, timing, unhookedDrivers } = runner.sandbox;
-  const leaks = shortList([...databases.leaks]);
+export function findSearchCaveats(runner: Runner, coverage: Coverage): SearchCaveats {
+  const { io, host, databases, timerPolicy, unhookedDrivers } = runner.sandbox;
+  const leaks = formatTruncatedList([...databases.leakedTablesAndColumns]);
   const opaque = [...runner.opaqueResults].map(([caller, part]) => ({
     isFunction: part === 'a function',
     text: `caller ${callerLetter(caller)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
   }));
   const blindSpots = [
-    runner.excused && describeGuess(runner.excused),
+    runner.excusedRun && describeGuess(runner.excusedRun),
     unhookedDrivers.length > 0 &&
-      `the explorer doesn't support this version of ${shortList(unhookedDrivers)}, and can't see its queries. Use a supported database driver, or update tidelock`,
-    io.uncontrolled.length > 0 &&
-      `the callers talked to ${shortList(io.uncontrolled)}, which the explorer doesn't control. Use a supported database driver, mock that service, or add the object whose async methods send the requests to \`steps\``,
+      `the explorer doesn't support this version of ${formatTruncatedList(unhookedDrivers)}, and can't see its queries. Use a supported database driver, or update tidelock`,
+    io.uncontrolledIo.length > 0 &&
+      `the callers talked to ${formatTruncatedList(io.uncontrolledIo)}, which the explorer doesn't control. Use a supported database driver, mock that service, or add the object whose async methods send the requests to \`steps\``,
     io.usesPrisma &&
       databases.isEmpty &&
       "the explorer can't see the queries of Prisma's own engine. Use a driver adapter, or add the Prisma client to `steps`",
     host.hasFixedOrder &&
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
     runner.skippedWork,
-    host.connects.gap,
-    timing.gap,
-    runner.failures.gap,
-    !databases.isEmpty && !databases.hasSeenChange && !runner.hasWritten && NO_WRITES,
-    ...databases.gaps,
-    runner.unstableParts.gap ??
+    host.connectSteps.incompleteReason,
+    timerPolicy.coverageWarning,
+    runner.callerFailures.coverageWarning,
+    !databases.isEmpty && !databases.hasSeenChange && !runner.hasWritten && NO_WRITES_WARNING,
+    ...databases.incompleteReasons,
+    runner.unstableParts.incompleteReason ??
       (leaks !== '' &&
         `the schedules didn't start from the same rows, because \`setup\` doesn't reset ${leaks}. Reset that too, or set \`restoreDatabase: true\``),
-    runner.randomNames.gap,
+    runner.randomNames.incompleteReason,
     ...opaque.map(({ isFunction, text }) => !isFunction && text),
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
-  const reason = whyNothingWasChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
+  const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
   if (reason !== undefined)
     throw new Error(
       [`Nothing was checked: ${reason}.`, ...blindSpots.map((each) => `Note that ${each}.`)].join('\n'),
     );
   const budgetGap =
-    coverage.bound === Number.POSITIVE_INFINITY
+    coverage.preemptionBound === Number.POSITIVE_INFINITY
       ? describeMemoryGap(runner, coverage)
       : describeBudgetGap(runner, coverage);
   return {
-    gaps: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
-    doubts: [
+    incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
+    warnings: [
       unshared,
-      runner.setupData && REUSED_SETUP,
+      runner.setupData && REUSED_SETUP_WARNING,
       ...opaque.map(({ isFunction, text }) => isFunction && text),
     ].filter((each) => typeof each === 'string'),
   };
 }
 
-function whyNothingWasChecked({ contention, budget }: Runner, coverage: Coverage): string | undefined {
+function explainNothingChecked({ contention, budget }: Runner, coverage: Coverage): string | undefined {
   if (contention.isEmpty)
     return (
       'no caller sent a Redis command, ran a query or called a method in `steps`. ' +
       'If your application skips Redis while its client is disconnected, load `tidelock/register` before it'
     );
-  if (coverage.interleavings > 0 || coverage.bound === Number.POSITIVE_INFINITY) return undefined;
-  return `the budget ran out after ${budget.used} serial schedules, before any interleaving. Raise ${nameLimit(budget)}, or use fewer callers`;
+  if (coverage.interleavingCount > 0 || coverage.preemptionBound === Number.POSITIVE_INFINITY)
+    return undefined;
+  return `the budget ran out after ${budget.scheduleCount} serial schedules, before any interleaving. Raise ${describeExhaustedLimit(budget)}, or use fewer callers`;
 }
 
 function describeUnsharedData({ contention, scenario }: Runner): string | undefined {
@@ -84,48 +85,52 @@ function describeUnsharedData({ contention, scenario }: Runner): string | undefi
   // exception, because they can reveal a bug in a single caller.
   const needsSharing =
     scenario.callers.length > 1 && scenario.faults.length === 0 && scenario.always === undefined;
-  if (!needsSharing || contention.contested.length > 0) return undefined;
+  if (!needsSharing || contention.contendedResources.length > 0) return undefined;
   const uses = scenario.callers
     .slice(0, MAX_NAMES_SHOWN)
-    .map((_, at) => `caller ${callerLetter(at)} uses ${shortList(contention.usedBy(at)) || 'nothing'}`);
+    .map(
+      (_, at) =>
+        `caller ${callerLetter(at)} uses ${formatTruncatedList(contention.resourcesUsedBy(at)) || 'nothing'}`,
+    );
   return `no caller writes anything that another one uses (${uses.join('; ')}). Let them work on the same data, and add any mock that they share to \`steps\``;
 }
 
 function describeMemoryGap(
   { scenario, budget }: Runner,
-  { memoryBound: bound }: Coverage,
+  { sharedMemoryBound: bound }: Coverage,
 ): string | undefined {
-  if (bound >= (scenario.needsAllOrders ? Number.POSITIVE_INFINITY : MEMORY_PREEMPTIONS)) return undefined;
+  if (bound >= (scenario.needsAllInterleavings ? Number.POSITIVE_INFINITY : SHARED_MEMORY_PREEMPTION_BOUND))
+    return undefined;
   const covered = bound > 0 ? `only up to ${bound} preemption${bound === 1 ? '' : 's'}` : 'not';
   return (
     `races on Redis, databases and \`steps\` were fully checked, but races on shared variables ${covered}. ` +
-    `If the callers share no variables, set \`sharesMemory: false\`. Otherwise raise ${nameLimit(budget)}`
+    `If the callers share no variables, set \`sharesMemory: false\`. Otherwise raise ${describeExhaustedLimit(budget)}`
   );
 }
 
-function nameLimit({ hasTimedOut }: Budget): string {
+function describeExhaustedLimit({ hasTimedOut }: Budget): string {
   return hasTimedOut ? 'the timeout of the test' : '`schedules` or `seconds`';
 }
 
 function describeBudgetGap(
   { contention, budget }: Runner,
-  { bound, pairBound = -1, randomSchedules }: Coverage,
+  { preemptionBound, pairBound = -1, randomSchedules }: Coverage,
 ): string {
   const upTo = (count: number) =>
     count === Number.POSITIVE_INFINITY
       ? 'all interleavings'
       : `all interleavings with up to ${count} preemption${count === 1 ? '' : 's'}`;
   const covered = [
-    bound > 0 && upTo(bound),
-    pairBound > Math.max(0, bound) && `${upTo(pairBound)} for each pair of callers`,
+    preemptionBound > 0 && upTo(preemptionBound),
+    pairBound > Math.max(0, preemptionBound) && `${upTo(pairBound)} for each pair of callers`,
     randomSchedules > 0 && `${randomSchedules} random schedules`,
   ].filter((each) => each !== false);
   return (
-    `the budget ran out after ${budget.used} schedules${covered.length > 0 ? `, which cover ${covered.join(', and ')}` : ''}. ` +
-    `Raise ${nameLimit(budget)}, use fewer callers, or reduce their steps on shared data (${shortList(contention.contested)})`
+    `the budget ran out after ${budget.scheduleCount} schedules${covered.length > 0 ? `, which cover ${covered.join(', and ')}` : ''}. ` +
+    `Raise ${describeExhaustedLimit(budget)}, use fewer callers, or reduce their steps on shared data (${formatTruncatedList(contention.contendedResources)})`
   );
 }
 
-function shortList(names: readonly string[]): string {
+function formatTruncatedList(names: readonly string[]): string {
   return [...names.slice(0, MAX_NAMES_SHOWN), ...(names.length > MAX_NAMES_SHOWN ? ['…'] : [])].join(', ');
 }

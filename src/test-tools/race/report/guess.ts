@@ -1,19 +1,19 @@
 /** Explains an outcome that only passed because of a guess, and how to settle the question. */
 import { isError } from '../../../base/error.ts';
-import { ERROR } from '../check/call-result.ts';
+import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import type { Guess } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { ExcusedRun } from '../search/runner.ts';
 import { describeDifference, describeResults } from './race-found.ts';
 
-const USE_FINALLY = 'check the outcome yourself in `finally`';
+const USE_FINALLY_ADVICE = 'check the outcome yourself in `finally`';
 
 export function describeGuess(excused: ExcusedRun): string {
-  const [difference, condition] = explain(excused.match.guesses[0] as Guess, excused);
+  const [difference, condition] = explainGuess(excused.match.guesses[0] as Guess, excused);
   return `${difference}. That is a race condition, unless ${condition}`;
 }
 
-function explain(
+function explainGuess(
   guess: Guess,
   { run, serial }: ExcusedRun,
 ): readonly [difference: string, condition: string] {
@@ -21,7 +21,7 @@ function explain(
   if (guess.kind === 'timer')
     return [
       'the outcome changes if a call begins before the timer that an earlier one has left behind fires',
-      `you mean to batch or debounce the calls. In that case, ${USE_FINALLY}`,
+      `you mean to batch or debounce the calls. In that case, ${USE_FINALLY_ADVICE}`,
     ];
   if (guess.kind === 'effect') {
     const { difference } = guess;
@@ -30,17 +30,17 @@ function explain(
     return [
       `${found}, but if the calls run one at a time, ${expected}`,
       isMissing
-        ? `the key is only a cache. In that case, add \`cacheKeys: [${quote(toPattern(difference.name))}]\``
-        : `that does no harm. In that case, ${USE_FINALLY}`,
+        ? `the key is only a cache. In that case, add \`cacheKeys: [${quote(toKeyPattern(difference.name))}]\``
+        : `that does no harm. In that case, ${USE_FINALLY_ADVICE}`,
     ];
   }
   const name = `caller ${callerLetter(guess.caller)}`;
-  if (guess.kind === 'detail' && guess.name !== ERROR)
+  if (guess.kind === 'detail' && guess.name !== ERROR_MESSAGE_KEY)
     return [
-      `${name} got the header ${guess.name}: ${outcome.details[guess.caller]?.[guess.name] ?? 'missing'}, but if the calls run one at a time, it is ${guess.expected}`,
+      `${name} got the header ${guess.name}: ${outcome.resultDetails[guess.caller]?.[guess.name] ?? 'missing'}, but if the calls run one at a time, it is ${guess.expected}`,
       "the header doesn't matter. In that case, return only the status and body from your callers",
     ];
-  const ending = run.endings[guess.caller];
+  const ending = run.callOutcomes[guess.caller];
   const thrown = ending?.kind === 'threw' ? ending.error : undefined;
   const test = isError(thrown)
     ? `result?.message === ${quote(thrown.message)}`
@@ -52,7 +52,7 @@ function explain(
 }
 
 /** Removes the database number from a key's name, and replaces masked IDs with a wildcard. */
-function toPattern(name: string): string {
+function toKeyPattern(name: string): string {
   return name.replace(/^\d+ /, '').replace(/<.*/, '*');
 }
 

@@ -1,23 +1,26 @@
 /** Draws a schedule as a self-contained SVG, with the same colours as the lab's diagrams. */
 import { escapeMarkup } from '../../../base/markup/escape.ts';
-import { COLOURS, THEME } from '../../../base/markup/theme.ts';
+import { CLIENT_COLOUR_COUNT, THEME } from '../../../base/markup/theme.ts';
 import type { Row, Table } from './row.ts';
 import { columnWidths } from './table-text.ts';
 
-const TOP = 14;
-const LEFT = 34;
-const LINE = 26;
-const BOX = 20;
-const GAP = 24;
+const TOP_MARGIN_PX = 14;
+const LEFT_MARGIN_PX = 34;
+const ROW_HEIGHT_PX = 26;
+const BOX_HEIGHT_PX = 20;
+const COLUMN_GAP_PX = 24;
 /** The width of one character in the monospace font, in pixels. */
 const CHARACTER_WIDTH = 6.7;
 const TITLE_CHARACTER_WIDTH = 7.2;
 const TITLE_HEIGHT = 18;
-const TITLE_LINE = /.{1,90}(?:\s|$)|\S+/g;
+const TITLE_WRAP_PATTERN = /.{1,90}(?:\s|$)|\S+/g;
 const PADDING = 8;
 
-const colours = Array.from({ length: COLOURS }, (_, at) => `.c${at}{--c:var(--c${at})}`).join('');
-const STYLE = `${colours}
+const colourCssRules = Array.from(
+  { length: CLIENT_COLOUR_COUNT },
+  (_, at) => `.c${at}{--c:var(--c${at})}`,
+).join('');
+const STYLE = `${colourCssRules}
 svg{background:var(--bg);font:11px ui-monospace,Menlo,Consolas,monospace}
 text{fill:var(--fg)}.dim{fill:var(--dim)}.mark{fill:var(--dim);text-anchor:end}
 .title{font:600 13px system-ui,sans-serif;fill:var(--bad)}.name{font-weight:600;fill:var(--c)}
@@ -26,25 +29,25 @@ text{fill:var(--fg)}.dim{fill:var(--dim)}.mark{fill:var(--dim);text-anchor:end}
 
 interface Layout {
   /** The left edge of each caller's column, followed by that of the column of source locations. */
-  readonly lefts: readonly number[];
+  readonly columnLeftEdges: readonly number[];
   readonly width: number;
 }
 
 export function drawSchedule(title: string, table: Table): string {
   const { callers, rows } = table;
-  const lines = title.match(TITLE_LINE) ?? [];
+  const lines = title.match(TITLE_WRAP_PATTERN) ?? [];
   const layout = layOut(lines, table);
   const headHeight = lines.length * TITLE_HEIGHT;
-  const bottom = topOf(rows.length + 1);
-  const height = headHeight + bottom + LINE + PADDING;
+  const bottom = rowTop(rows.length + 1);
+  const height = headHeight + bottom + ROW_HEIGHT_PX + PADDING;
   const columns = callers.map(({ title: name, ending }, column) => {
-    const x = layout.lefts[column] ?? 0;
-    const colour = colourOf(column);
-    const life = `<line class="life ${colour}" x1="${x + 3}" x2="${x + 3}" y1="${topOf(1)}" y2="${bottom}"/>`;
+    const x = layout.columnLeftEdges[column] ?? 0;
+    const colour = colourClassOf(column);
+    const life = `<line class="life ${colour}" x1="${x + 3}" x2="${x + 3}" y1="${rowTop(1)}" y2="${bottom}"/>`;
     return (
-      write(name, `name ${colour}`, [x, topOf(0)]) +
+      drawText(name, `name ${colour}`, [x, rowTop(0)]) +
       life +
-      (ending && box(ending, `ends ${colour}`, [x, bottom]))
+      (ending && drawBox(ending, `ends ${colour}`, [x, bottom]))
     );
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${layout.width} ${height}" width="${layout.width}" height="${height}" role="img">
@@ -54,62 +57,66 @@ ${STYLE}</style>
 ${lines.map((line, at) => `<text class="title" x="${PADDING}" y="${20 + at * TITLE_HEIGHT}">${escapeMarkup(line)}</text>`).join('\n')}
 <g transform="translate(0 ${headHeight})">
 ${columns.join('\n')}
-${rows.map((row, at) => drawRow(row, topOf(at + 1), layout)).join('\n')}
+${rows.map((row, at) => drawRow(row, rowTop(at + 1), layout)).join('\n')}
 </g>
 </svg>
 `;
 }
 
 function layOut(title: readonly string[], table: Table): Layout {
-  const lefts: number[] = [];
-  let left = LEFT;
+  const columnLeftEdges: number[] = [];
+  let left = LEFT_MARGIN_PX;
   for (const letters of [
     ...columnWidths(table),
     Math.max(0, ...table.rows.map(({ location }) => location.length)),
   ]) {
-    lefts.push(left);
-    left += widthOf(letters) + GAP;
+    columnLeftEdges.push(left);
+    left += textWidth(letters) + COLUMN_GAP_PX;
   }
   return {
-    lefts,
+    columnLeftEdges,
     width: Math.ceil(
       Math.max(left, ...title.map(({ length }) => length * TITLE_CHARACTER_WIDTH + 2 * PADDING)),
     ),
   };
 }
 
-function drawRow({ mark, column, text, location }: Row, top: number, { lefts, width }: Layout): string {
-  const number = write(mark, 'mark', [LEFT - PADDING, top]);
+function drawRow(
+  { mark, column, text, location }: Row,
+  top: number,
+  { columnLeftEdges, width }: Layout,
+): string {
+  const number = drawText(mark, 'mark', [LEFT_MARGIN_PX - PADDING, top]);
   if (column === undefined) {
-    const line = `<line class="time" x1="${LEFT}" x2="${width - PADDING}" y1="${top + BOX}" y2="${top + BOX}"/>`;
-    return number + line + write(text, 'dim', [LEFT + 2 * PADDING, top]);
+    const line = `<line class="time" x1="${LEFT_MARGIN_PX}" x2="${width - PADDING}" y1="${top + BOX_HEIGHT_PX}" y2="${top + BOX_HEIGHT_PX}"/>`;
+    return number + line + drawText(text, 'dim', [LEFT_MARGIN_PX + 2 * PADDING, top]);
   }
   return (
     number +
-    box(text, `step ${colourOf(column)}`, [lefts[column] ?? 0, top]) +
-    write(location, 'dim', [lefts.at(-1) ?? 0, top])
+    drawBox(text, `step ${colourClassOf(column)}`, [columnLeftEdges[column] ?? 0, top]) +
+    drawText(location, 'dim', [columnLeftEdges.at(-1) ?? 0, top])
   );
 }
 
 type Point = readonly [x: number, top: number];
 
-function write(text: string, style: string, [x, top]: Point): string {
-  return `<text class="${style}" x="${x}" y="${top + BOX / 2 + 4}">${escapeMarkup(text)}</text>`;
+function drawText(text: string, style: string, [x, top]: Point): string {
+  return `<text class="${style}" x="${x}" y="${top + BOX_HEIGHT_PX / 2 + 4}">${escapeMarkup(text)}</text>`;
 }
 
-function box(text: string, style: string, [x, top]: Point): string {
-  const frame = `<rect class="${style}" x="${x}" y="${top}" width="${widthOf(text.length)}" height="${BOX}" rx="3"/>`;
-  return frame + write(text, '', [x + PADDING, top]);
+function drawBox(text: string, style: string, [x, top]: Point): string {
+  const frame = `<rect class="${style}" x="${x}" y="${top}" width="${textWidth(text.length)}" height="${BOX_HEIGHT_PX}" rx="3"/>`;
+  return frame + drawText(text, '', [x + PADDING, top]);
 }
 
-function topOf(row: number): number {
-  return TOP + row * LINE;
+function rowTop(row: number): number {
+  return TOP_MARGIN_PX + row * ROW_HEIGHT_PX;
 }
 
-function widthOf(letters: number): number {
+function textWidth(letters: number): number {
   return letters * CHARACTER_WIDTH + 2 * PADDING;
 }
 
-function colourOf(column: number): string {
-  return `c${column % COLOURS}`;
+function colourClassOf(column: number): string {
+  return `c${column % CLIENT_COLOUR_COUNT}`;
 }

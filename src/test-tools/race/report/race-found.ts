@@ -1,20 +1,20 @@
 /** Defines `RaceFound`, the error that reports a failing schedule, and builds the first sentence of its message. */
-import { isError, recogniseCopies } from '../../../base/error.ts';
-import { ERROR } from '../check/call-result.ts';
+import { enableCrossCopyInstanceof, isError } from '../../../base/error.ts';
+import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
-import { isDecisive, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { isSignificantHeader, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
-import { isFault, runner } from '../schedule/move.ts';
+import { callerOfMove, isFault } from '../schedule/move.ts';
 import type { Problem, Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
 /** The maximum number of alternatives or differences that a headline lists. */
-const MAX_LISTED = 4;
-const UNPROVEN =
+const MAX_LISTED_ITEMS = 4;
+const UNPROVEN_RACE_NOTE =
   '\nThere were too many serial executions to try them all. If the order within a `Promise.all` explains this outcome, check the callers with `finally` instead.';
 
-interface RaceFacts {
+interface RaceDetails {
   readonly tried: number;
   readonly cause: unknown;
   readonly draw: () => string;
@@ -39,7 +39,7 @@ type Replay = { readonly schedule: string } | { readonly order: string };
  */
 export class RaceFound extends Error {
   static {
-    recogniseCopies(RaceFound, 'RaceFound');
+    enableCrossCopyInstanceof(RaceFound, 'RaceFound');
   }
   override readonly name = 'RaceFound';
   /**
@@ -55,27 +55,27 @@ export class RaceFound extends Error {
   readonly order: string;
   /** The number of schedules that were run. */
   readonly tried: number;
-  readonly #draw: () => string;
+  readonly #renderSvg: () => string;
 
-  constructor(message: string, facts: RaceFacts & Replay) {
+  constructor(message: string, facts: RaceDetails & Replay) {
     const { tried, cause, draw } = facts;
     super(message, cause === undefined ? {} : { cause });
     this.schedule = 'schedule' in facts ? facts.schedule : facts.order;
     this.order = this.schedule;
     this.tried = tried;
-    this.#draw = draw;
+    this.#renderSvg = draw;
   }
 
   /** A picture of the schedule, as the contents of an SVG file. */
   get svg(): string {
-    return this.#draw();
+    return this.#renderSvg();
   }
 }
 
 export function describeRun({ problem, moves }: Run): string {
   const headline = describeProblem(problem as Problem);
   const turns = moves
-    .map(runner)
+    .map(callerOfMove)
     .filter((caller) => caller !== undefined)
     .filter((caller, at, all) => caller !== all[at - 1]);
   const isSerial = turns.length > 1 && new Set(turns).size === turns.length && !moves.some(isFault);
@@ -89,14 +89,14 @@ function describeProblem(problem: Problem): string {
   switch (problem.kind) {
     case 'stuck':
       return problem.callers.length > 1
-        ? `Callers ${list(problem.callers.map(callerLetter))} never finish.`
-        : `Caller ${list(problem.callers.map(callerLetter))} never finishes.`;
+        ? `Callers ${formatList(problem.callers.map(callerLetter))} never finish.`
+        : `Caller ${formatList(problem.callers.map(callerLetter))} never finishes.`;
     case 'deadlock':
       return `Deadlock: the database aborted a query of caller ${callerLetter(problem.caller)}, which then threw.`;
     case 'invariant':
       return `The \`${problem.name}\` check ${describeFailure(problem.error)}.`;
     case 'not serializable':
-      return `Race condition: ${describeMismatch(problem.outcome, problem.serial)}.${problem.isProven ? '' : UNPROVEN}`;
+      return `Race condition: ${describeMismatch(problem.outcome, problem.serial)}.${problem.isProven ? '' : UNPROVEN_RACE_NOTE}`;
     default:
       return problem satisfies never;
   }
@@ -112,7 +112,7 @@ function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
   if (match === undefined) return describeResults(actual, serial);
   const nearest = match.serial;
   const differences = match.differences.map((each) => describeDifference(each, match.differences));
-  const [found, expected] = [0, 1].map((side) => list(differences.map((pair) => pair[side] as string)));
+  const [found, expected] = [0, 1].map((side) => formatList(differences.map((pair) => pair[side] as string)));
   const refused = actual.results.findIndex(
     (result, at) => result !== undefined && nearest.results[at] === undefined,
   );
@@ -123,21 +123,21 @@ function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
 }
 
 /** Lists the callers' results, with the message of each error and the headers that are part of an answer. */
-function listResults({ results, details }: Outcome): readonly string[] {
+function listResults({ results, resultDetails }: Outcome): readonly string[] {
   return results.flatMap((result, caller) => {
-    const { [ERROR]: error, ...headers } = details[caller] ?? {};
+    const { [ERROR_MESSAGE_KEY]: error, ...headers } = resultDetails[caller] ?? {};
     const shown = Object.entries(headers).flatMap(([name, text]) =>
-      isDecisive(name) ? ` (${name}: ${text})` : [],
+      isSignificantHeader(name) ? ` (${name}: ${text})` : [],
     );
     return result === undefined ? [] : error === undefined ? result + shown.join('') : `throws ${error}`;
   });
 }
 
 export function describeResults(actual: Outcome, serial: SerialOutcomes): string {
-  const [own, others] = [listResults(actual), serial.fullest.map(listResults)];
+  const [own, others] = [listResults(actual), serial.outcomesWithMostCallers.map(listResults)];
   const all = [...new Set([...own, ...others.flat()])];
   const show = (results: readonly string[]) => `[${results.map((each) => excerpt(each, all)).join(', ')}]`;
-  return `the calls returned ${show(own)}, but one at a time they return ${list([...new Set(others.map(show))], 'or')}`;
+  return `the calls returned ${show(own)}, but one at a time they return ${formatList([...new Set(others.map(show))], 'or')}`;
 }
 
 /** Returns two phrases: what happened in this schedule, and what happens in a serial execution. */
@@ -151,13 +151,14 @@ export function describeDifference(
       all.map((each) => (each.kind === 'write' ? each.call : '')),
     );
     return [
-      `${call} ${times(difference.actual)}`,
-      `${all.length > 1 ? call : 'it'} ${times(difference.expected)}`,
+      `${call} ${describeRunCount(difference.actual)}`,
+      `${all.length > 1 ? call : 'it'} ${describeRunCount(difference.expected)}`,
     ];
   }
   if (difference.kind === 'rows') {
     const { table, actual, expected } = difference;
-    const show = (rows: readonly string[]) => list(rows.map((row) => excerpt(row, [...actual, ...expected])));
+    const show = (rows: readonly string[]) =>
+      formatList(rows.map((row) => excerpt(row, [...actual, ...expected])));
     const subject = all.length > 1 ? table : 'it';
     if (expected.length === 0) return [`${table} has an extra row ${show(actual)}`, `${subject} doesn't`];
     return [
@@ -175,13 +176,15 @@ export function describeDifference(
   return [`${key} is ${excerpt(texts[0], texts)}`, `${subject} is ${excerpt(texts[1], texts)}`];
 }
 
-function times(count: number): string {
+function describeRunCount(count: number): string {
   return ['never runs', 'runs once', 'runs twice'][count] ?? `runs ${count} times`;
 }
 
-function list(all: readonly string[], conjunction = 'and'): string {
+function formatList(all: readonly string[], conjunction = 'and'): string {
   const items =
-    all.length > MAX_LISTED ? [...all.slice(0, MAX_LISTED), `${all.length - MAX_LISTED} more`] : all;
+    all.length > MAX_LISTED_ITEMS
+      ? [...all.slice(0, MAX_LISTED_ITEMS), `${all.length - MAX_LISTED_ITEMS} more`]
+      : all;
   return items.length < 2
     ? items.join('')
     : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;

@@ -6,9 +6,9 @@ import type { TraceEvent } from '../schedule/execution.ts';
 import type { Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
-/** A loop of up to MAX_PERIOD steps is collapsed in the report if it repeats at least MIN_ROUNDS times. */
-const MIN_ROUNDS = 3;
-const MAX_PERIOD = 8;
+/** A loop of up to MAX_LOOP_PERIOD steps is collapsed in the report if it repeats at least MIN_LOOP_ITERATIONS times. */
+const MIN_LOOP_ITERATIONS = 3;
+const MAX_LOOP_PERIOD = 8;
 const FAULT_REMARKS = { 'lost reply': ', but the reply is lost', lag: ' from a lagging replica' } as const;
 
 export interface Row {
@@ -28,7 +28,7 @@ export interface Table {
 
 /** @param names the names of the callers' functions */
 export function buildTable(
-  { events, endings, problem, moves }: Run,
+  { events, callOutcomes, problem, moves }: Run,
   names: readonly string[],
   mapper: SourceMapper,
 ): Table {
@@ -48,7 +48,7 @@ export function buildTable(
     const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isLate ? ', but the reply is late' : ''}`;
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
-  const endingTexts = endings.map((ending) =>
+  const endingTexts = callOutcomes.map((ending) =>
     ending === undefined ? '' : describeCallOutcome(ending).replace(/\s*\n\s*/g, ' '),
   );
   const describeCaller = (caller: number) => {
@@ -67,7 +67,7 @@ export function buildTable(
   // collapsed.
   const folded = foldLoops(rows, events);
   const shown = folded.map(({ mark }) => events[Number(mark) - 1]);
-  const locations = locate(
+  const locations = findStepLocations(
     shown.filter((event) => event?.kind === 'step'),
     mapper,
   );
@@ -89,12 +89,18 @@ function describeRequest({ operations }: Step): string {
  * Finds each step's source location. Adds the line inside a package if the user's line alone doesn't tell the steps
  * apart.
  */
-function locate(steps: readonly Step[], mapper: SourceMapper): ReadonlyMap<TraceEvent | undefined, string> {
+function findStepLocations(
+  steps: readonly Step[],
+  mapper: SourceMapper,
+): ReadonlyMap<TraceEvent | undefined, string> {
   const sites = steps.map(({ operations }) => findCallSite(operations[0]?.stack, mapper));
-  const describe = ({ user, library, isIndirect }: CallSite): string => {
-    if (user === undefined || library === undefined) return user ?? library ?? '';
-    const isAmbiguous = isIndirect || sites.some((other) => other.user === user && other.library !== library);
-    return isAmbiguous ? `${user} via ${library}` : user;
+  const describe = ({ userLocation, libraryLocation, isIndirect }: CallSite): string => {
+    if (userLocation === undefined || libraryLocation === undefined)
+      return userLocation ?? libraryLocation ?? '';
+    const isAmbiguous =
+      isIndirect ||
+      sites.some((other) => other.userLocation === userLocation && other.libraryLocation !== libraryLocation);
+    return isAmbiguous ? `${userLocation} via ${libraryLocation}` : userLocation;
   };
   return new Map(steps.map((step, at) => [step, describe(sites[at] as CallSite)]));
 }
@@ -128,11 +134,11 @@ function findLoop(
   keys: readonly string[],
   from: number,
 ): { readonly period: number; readonly rounds: number } {
-  for (let period = 1; period <= MAX_PERIOD; period++) {
+  for (let period = 1; period <= MAX_LOOP_PERIOD; period++) {
     let end = from + period;
     while (end < keys.length && keys[end] === keys[end - period]) end++;
     const rounds = Math.floor((end - from) / period);
-    if (rounds >= MIN_ROUNDS) return { period, rounds };
+    if (rounds >= MIN_LOOP_ITERATIONS) return { period, rounds };
   }
   return { period: 1, rounds: 1 };
 }

@@ -2,16 +2,16 @@
 import type { Table } from './row.ts';
 
 const MAX_WIDTH = 130;
-const GAP = '   ';
+const COLUMN_GAP = '   ';
 /**
  * When a schedule is printed as a list, the source locations are aligned in a column after the steps. Steps longer than
  * this don't affect that column's position.
  */
 const MAX_ALIGNED_WIDTH = 80;
 
-export function printTable(table: Table): string {
-  const lines = asColumns(table);
-  return (lines.every(({ length }) => length <= MAX_WIDTH) ? lines : asList(table)).join('\n');
+export function formatTable(table: Table): string {
+  const lines = formatAsColumns(table);
+  return (lines.every(({ length }) => length <= MAX_WIDTH) ? lines : formatAsList(table)).join('\n');
 }
 
 /** The width of each caller's column, in characters. */
@@ -29,10 +29,11 @@ function markWidth({ rows }: Table): number {
   return Math.max(1, ...rows.map(({ mark }) => mark.length));
 }
 
-function asColumns(table: Table): readonly string[] {
+function formatAsColumns(table: Table): readonly string[] {
   const widths = columnWidths(table);
   const line = (mark: string, body: string) => `${mark.padStart(markWidth(table))}  ${body}`.trimEnd();
-  const join = (cells: readonly string[]) => cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(GAP);
+  const join = (cells: readonly string[]) =>
+    cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(COLUMN_GAP);
   return [
     line('', join(table.callers.map(({ title }) => title))),
     ...table.rows.map(({ mark, column, text, location }) =>
@@ -45,7 +46,7 @@ function asColumns(table: Table): readonly string[] {
   ];
 }
 
-function asList(table: Table): readonly string[] {
+function formatAsList(table: Table): readonly string[] {
   const { callers, rows } = table;
   const width = Math.max(
     0,
@@ -54,7 +55,7 @@ function asList(table: Table): readonly string[] {
   const line = (mark: string, body: string) => `${mark.padStart(markWidth(table))}  ${body}`.trimEnd();
   return [
     ...rows.map(({ mark, column, text, location }) =>
-      line(mark, `${callers[column ?? -1]?.letter ?? ' '}  ${text.padEnd(width)}${GAP}${location}`),
+      line(mark, `${callers[column ?? -1]?.letter ?? ' '}  ${text.padEnd(width)}${COLUMN_GAP}${location}`),
     ),
     ...callers
       .filter(({ ending }) => ending !== '')

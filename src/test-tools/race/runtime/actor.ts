@@ -36,7 +36,7 @@ export interface Operation {
    */
   readonly lane: object;
   /** Set if other callers send their operations on the same connection: that connection, and the place in its queue. */
-  readonly sentOn?: QueuePosition | undefined;
+  readonly sharedQueuePosition?: QueuePosition | undefined;
   /** Whether the lane may serve several operations at once, as a pool does. */
   readonly isUnordered?: boolean;
   /** The Redis command in lower case, or the name of the method, such as `db.query`. */
@@ -48,7 +48,7 @@ export interface Operation {
   /** Returns false while the operation's connection is blocked or reconnecting. */
   isReady(): boolean;
   /** Whether this fault can be injected into the operation. */
-  allows(fault: OperationFault): boolean;
+  allowsFault(fault: OperationFault): boolean;
   /** Formats the operation with its arguments. For a report it may shorten them, unless `isVerbatim` is set. */
   describe(options?: { readonly isVerbatim: boolean }): string;
   run(step: Step): void;
@@ -100,7 +100,7 @@ export class Step {
   readonly footprint = new Footprint();
   readonly actor: Actor;
   /** Which of the actor's ready operations this step runs, as an index into `actor.ready`. */
-  readonly choice: number;
+  readonly operationIndex: number;
   readonly fault: OperationFault | undefined;
   /** Whether the reply is held back, to be delivered by a later step. */
   isLate = false;
@@ -121,7 +121,7 @@ export class Step {
 
   constructor(actor: Actor, choice: number, fault?: OperationFault) {
     this.actor = actor;
-    this.choice = choice;
+    this.operationIndex = choice;
     this.fault = fault;
   }
 }
@@ -141,9 +141,9 @@ export class Actor {
   readonly random: ManualWorld;
   pending: Operation[] = [];
   /** Blocking Redis commands that wait for a key. */
-  readonly blocked = new Set<Step>();
+  readonly blockedSteps = new Set<Step>();
   /** The calls to methods in the `steps` option that have started but not yet finished. */
-  readonly calls = new Set<Step>();
+  readonly openCalls = new Set<Step>();
   readonly writes: Write[] = [];
   /** Whether a database has rejected one of the actor's queries as invalid, as for a missing table. */
   hasInvalidQuery = false;
@@ -153,7 +153,7 @@ export class Actor {
    * Callbacks that simulate the death of the caller's process, by releasing its database connections and transactions.
    */
   readonly onCrash: (() => unknown)[] = [];
-  ending: CallOutcome | undefined;
+  callOutcome: CallOutcome | undefined;
   /**
    * The call stack at which the actor last created a promise. Only recorded when a failing schedule is rerun for the
    * report.
@@ -161,7 +161,7 @@ export class Actor {
   lastStack: CallStack | undefined;
   hasStarted = false;
   /** Whether the user's function has been called. Before that, the actor connects the client that it is given. */
-  hasBegun = false;
+  hasCalledUserFunction = false;
   /** The virtual times at which the actor started and at which its function returned. */
   startedAtMs = 0;
   endedAtMs = 0;
@@ -175,33 +175,33 @@ export class Actor {
   /** Whether the actor's run is over. Sockets and servers that it opened may outlive it and serve later actors. */
   isRetired = false;
   /** A counter that increases with every observable action of the actor. */
-  activity = 0;
+  activityCount = 0;
 
   /** The delays of the timers that the actor has set. */
-  readonly delays: number[] = [];
-  readonly #earlierDelays: readonly number[] | undefined;
+  readonly timerDelaysMs: number[] = [];
+  readonly #replayedDelaysMs: readonly number[] | undefined;
 
   /** @param earlierDelays if given, the actor gets other random numbers than usual, but sleeps for these times */
   constructor(index: number, role: Role, earlierDelays?: readonly number[]) {
-    this.#earlierDelays = earlierDelays;
+    this.#replayedDelaysMs = earlierDelays;
     this.index = index;
     this.role = role;
     this.isScheduled = role !== 'hook';
     this.random = new ManualWorld({ seed: index + (earlierDelays === undefined ? 1 : RESEED_OFFSET) });
   }
 
-  takeDelay(delayMs: number): number {
-    const ownMs = this.#earlierDelays?.[this.delays.length] ?? delayMs;
-    this.delays.push(ownMs);
+  resolveTimerDelay(delayMs: number): number {
+    const ownMs = this.#replayedDelaysMs?.[this.timerDelaysMs.length] ?? delayMs;
+    this.timerDelaysMs.push(ownMs);
     return ownMs;
   }
 
-  hold(operation: Operation): void {
+  addPending(operation: Operation): void {
     this.pending.push(operation);
-    this.activity++;
+    this.activityCount++;
   }
 
-  withdraw(operations: readonly Operation[]): void {
+  removePending(operations: readonly Operation[]): void {
     this.pending = this.pending.filter((each) => !operations.includes(each));
   }
 
@@ -209,7 +209,7 @@ export class Actor {
    * The operations that can run now: the oldest pending one on each lane, followed by the other unordered ones. Replay
    * codes contain indexes into this list.
    */
-  get ready(): readonly Operation[] {
+  get readyOperations(): readonly Operation[] {
     if (this.hasCrashed) return [];
     const oldest = this.pending.filter(
       (each, at) => this.pending.findIndex(({ lane }) => lane === each.lane) === at,
@@ -220,7 +220,7 @@ export class Actor {
 
   /** Whether the actor has crashed, or has returned and has no operations left to run. */
   get isFinished(): boolean {
-    return this.hasCrashed || (this.ending !== undefined && this.ready.length === 0);
+    return this.hasCrashed || (this.callOutcome !== undefined && this.readyOperations.length === 0);
   }
 }
 

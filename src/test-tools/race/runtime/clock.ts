@@ -62,7 +62,7 @@ export class VirtualClock {
 
   /** Returns the time at which a timer will next wake the actor, or Infinity if no timer will. */
   wakesAtMs(actor: Actor): number {
-    const waitsForRedis = actor.blocked.size > 0 || actor.isSubscribed;
+    const waitsForRedis = actor.blockedSteps.size > 0 || actor.isSubscribed;
     let atMs = Number.POSITIVE_INFINITY;
     for (const timer of this.#timers)
       if (timer.owner === actor && (timer.isReferenced || (timer.isDeadline && waitsForRedis)))
@@ -71,7 +71,7 @@ export class VirtualClock {
   }
 
   /** The time at which the next timer of any actor fires. Timers that were `unref`ed are ignored. */
-  get nextAtMs(): number {
+  get nextTimerAtMs(): number {
     const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
     return Math.min(...timers.map(({ atMs }) => atMs));
   }
@@ -84,7 +84,7 @@ export class VirtualClock {
    * Removes and returns the earliest timer that is due by `untilMs`, and advances the clock to that timer's due time.
    * @param owners limits this to the timers of some actors
    */
-  takeDue(untilMs: number, owners?: readonly Actor[]): VirtualTimer | undefined {
+  takeDueTimer(untilMs: number, owners?: readonly Actor[]): VirtualTimer | undefined {
     let first: VirtualTimer | undefined;
     for (const timer of this.#timers)
       if (timer.atMs <= untilMs && !timer.owner.hasCrashed && timer.atMs < (first?.atMs ?? untilMs + 1))

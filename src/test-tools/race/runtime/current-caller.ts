@@ -3,7 +3,7 @@
  * AsyncLocalStorage tells them apart.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { nextTurn, startTimeout, stopTimeout } from '../../../base/event-loop.ts';
+import { realClearTimeout, realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
 import { Actor, type CallStack, type QueuePosition, type Step } from './actor.ts';
 import { VirtualClock } from './clock.ts';
 import { LateReplies } from './late-replies.ts';
@@ -12,7 +12,7 @@ import { LateReplies } from './late-replies.ts';
 const MAX_STACK_FRAMES = 60;
 const MAX_TRACED_PROMISES = 10_000;
 
-export interface Context {
+export interface ActorContext {
   readonly actor: Actor;
   /**
    * Whether the code is running inside one of the methods in the `steps` option. Such code bypasses the scheduler and
@@ -22,7 +22,7 @@ export interface Context {
   readonly step?: Step | undefined;
 }
 
-export class Stage {
+export class RaceRuntime {
   /**
    * The wall clock at the start of every schedule: the test's present, so that it agrees with databases and with data
    * that the test has prepared. It is rounded up to a second, so that a short sleep never changes a time in seconds.
@@ -33,7 +33,7 @@ export class Stage {
   clock: VirtualClock;
   hasReadDate = false;
   /** The actor that the scheduler resumed last. Code without a context belongs to it. */
-  active = new Actor(-1, 'hook');
+  activeActor = new Actor(-1, 'hook');
   /** How many calls to the methods in the `steps` option are currently in progress. */
   openCalls = 0;
   /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
@@ -43,21 +43,21 @@ export class Stage {
    * so the search has to restart.
    */
   hasLearned = false;
-  hasDrawnRandom = false;
+  hasUsedRandom = false;
   /** Describes the commands and queries of this schedule's `setup`. */
   seeded: (() => string)[] = [];
   /** Whether a caller in this schedule has done anything that could make a query wait for a lock. */
   mayHoldLocks = false;
   /** Called for a step that couldn't wait for the scheduler, such as a query of better-sqlite3. */
   onSynchronousStep = (_step: Step): void => {};
-  readonly replies = new LateReplies();
+  readonly lateReplies = new LateReplies();
   /** Counts all observable events. */
-  activity = 0;
-  readonly #storage = new AsyncLocalStorage<Context>();
+  activityCount = 0;
+  readonly #storage = new AsyncLocalStorage<ActorContext>();
   /** The actor for the explorer's own client operations, such as reconnecting. */
-  readonly #housekeeper = new Actor(-1, 'hook');
-  #sent = 0;
-  #tracedPromises = 0;
+  readonly #internalActor = new Actor(-1, 'hook');
+  #nextQueuePosition = 0;
+  #tracedPromiseCount = 0;
   #wake: (() => void) | undefined;
 
   constructor(nowMs: number) {
@@ -65,39 +65,39 @@ export class Stage {
     this.clock = new VirtualClock(this.startMs);
   }
 
-  get context(): Context {
+  get context(): ActorContext {
     const context = this.#storage.getStore();
     if (context !== undefined && !context.actor.isRetired) return context;
-    return { actor: this.active, isInsideCall: context?.isInsideCall ?? this.openCalls > 0 };
+    return { actor: this.activeActor, isInsideCall: context?.isInsideCall ?? this.openCalls > 0 };
   }
 
   /** The actor whose code is running, if its operations must wait for the scheduler. */
-  get scheduled(): Actor | undefined {
+  get scheduledActor(): Actor | undefined {
     const { actor, isInsideCall } = this.context;
     return actor.isScheduled && isInsideCall !== true ? actor : undefined;
   }
 
   /** The actor that started the running code. Unlike `context`, this never falls back to the active actor. */
-  get origin(): Actor | undefined {
+  get originActor(): Actor | undefined {
     return this.#storage.getStore()?.actor;
   }
 
-  run<Result>(context: Context, work: () => Result): Result {
+  run<Result>(context: ActorContext, work: () => Result): Result {
     return this.#storage.run(context, work);
   }
 
   runUnscheduled<Result>(work: () => Result): Result {
-    return this.run({ actor: this.#housekeeper }, work);
+    return this.run({ actor: this.#internalActor }, work);
   }
 
   /** Gives an operation its place behind all that have been sent on a connection. */
-  enqueue(connection: object): QueuePosition {
-    return { connection, position: this.#sent++ };
+  takeQueuePosition(connection: object): QueuePosition {
+    return { connection, position: this.#nextQueuePosition++ };
   }
 
   /** Attributes an incoming HTTP request to the caller that is running. */
-  enterActive(): void {
-    this.#storage.enterWith({ actor: this.active });
+  enterActiveContext(): void {
+    this.#storage.enterWith({ actor: this.activeActor });
   }
 
   captureStack(): CallStack | undefined {
@@ -113,9 +113,9 @@ export class Stage {
    * Records where promises are created. A query builder or an automatic pipeline issues its operation with none of the user's
    * code on the stack, but the user's `await` has created a promise just before.
    */
-  notePromise(): void {
-    if (!this.isTracing || this.#tracedPromises++ > MAX_TRACED_PROMISES) return;
-    const actor = this.scheduled;
+  recordPromiseStack(): void {
+    if (!this.isTracing || this.#tracedPromiseCount++ > MAX_TRACED_PROMISES) return;
+    const actor = this.scheduledActor;
     if (actor !== undefined) actor.lastStack = this.captureStack();
   }
 
@@ -128,18 +128,18 @@ export class Stage {
       openCalls: 0,
       mayHoldLocks: false,
     });
-    this.#tracedPromises = 0;
+    this.#tracedPromiseCount = 0;
   }
 
   /** Records that something has happened, and wakes a pending `waitBriefly`. */
-  noteActivity(): void {
-    this.activity++;
+  recordActivity(): void {
+    this.activityCount++;
     this.#wake?.();
   }
 
   /** Waits for one turn of the event loop. */
-  turn(): Promise<void> {
-    return new Promise((resolve) => nextTurn(() => resolve()));
+  nextEventLoopTurn(): Promise<void> {
+    return new Promise((resolve) => realSetImmediate(() => resolve()));
   }
 
   /** Waits for a real millisecond, or until something happens. */
@@ -147,10 +147,10 @@ export class Stage {
     return new Promise((resolve) => {
       const wake = () => {
         this.#wake = undefined;
-        stopTimeout(timeout);
+        realClearTimeout(timeout);
         resolve();
       };
-      const timeout = startTimeout(wake, 1);
+      const timeout = realSetTimeout(wake, 1);
       this.#wake = wake;
     });
   }
@@ -158,6 +158,6 @@ export class Stage {
   /** Disables AsyncLocalStorage, because it slows down every promise in the process while it is enabled. */
   close(): void {
     this.#storage.disable();
-    this.active = this.#housekeeper;
+    this.activeActor = this.#internalActor;
   }
 }

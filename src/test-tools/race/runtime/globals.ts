@@ -7,19 +7,19 @@ import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
 import {
-  microtask,
   nextTick,
-  nextTurn,
-  startInterval,
-  startTimeout,
-  stopTimeout,
+  realClearTimeout,
+  realQueueMicrotask,
+  realSetImmediate,
+  realSetInterval,
+  realSetTimeout,
 } from '../../../base/event-loop.ts';
 import { RealWorld, randomHex, type Timer, type World } from '../../../base/world.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
-import { virtualDate } from '../../simulation/virtual-date.ts';
-import { virtualCrypto } from '../../simulation/virtual-random.ts';
-import { abortSignalOf, virtualTimers } from '../../simulation/virtual-timer.ts';
-import type { Stage } from './current-caller.ts';
+import { createVirtualDate } from '../../simulation/virtual-date.ts';
+import { createVirtualCrypto } from '../../simulation/virtual-random.ts';
+import { createVirtualAbortSignal, createVirtualTimers } from '../../simulation/virtual-timer.ts';
+import type { RaceRuntime } from './current-caller.ts';
 
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000n;
@@ -27,37 +27,41 @@ const NS_PER_S = 1_000_000_000n;
 const MIN_POOL_BYTES = 128;
 
 /** Creates a World with the schedule's virtual clock and the random numbers of whichever actor is running. */
-export function createWorld(stage: Stage): World {
+export function createWorld(stage: RaceRuntime): World {
   const world: World = {
     nowMs: () => stage.clock.nowMs,
     nowMicros: () => stage.clock.nowMs * 1000,
     monotonicMs: () => stage.clock.elapsedMs,
     random: () => {
-      stage.hasDrawnRandom = true;
+      stage.hasUsedRandom = true;
       return stage.context.actor.random.random();
     },
     randomName: (bytes) => randomHex(world.random, bytes),
-    defer: (callback) => void nextTurn(callback),
+    defer: (callback) => void realSetImmediate(callback),
     setTimer: (callback, delayMs) => {
       const { actor, isInsideCall } = stage.context;
       // Code inside a `steps` call, such as a database driver, gets real timers, because its timeouts measure real I/O.
-      if (isInsideCall === true) return realTimer(callback, delayMs);
-      stage.noteActivity();
+      if (isInsideCall === true) return createRealTimer(callback, delayMs);
+      stage.recordActivity();
       const scope = new AsyncResource('VirtualTimer');
-      return stage.clock.setTimer(actor, () => scope.runInAsyncScope(callback), actor.takeDelay(delayMs));
+      return stage.clock.setTimer(
+        actor,
+        () => scope.runInAsyncScope(callback),
+        actor.resolveTimerDelay(delayMs),
+      );
     },
   };
   return world;
 }
 
-function realTimer(callback: () => void, delayMs: number): Timer & { ref(): void; unref(): void } {
-  const timeout = startTimeout(callback, delayMs);
-  return { cancel: () => stopTimeout(timeout), ref: () => timeout.ref(), unref: () => timeout.unref() };
+function createRealTimer(callback: () => void, delayMs: number): Timer & { ref(): void; unref(): void } {
+  const timeout = realSetTimeout(callback, delayMs);
+  return { cancel: () => realClearTimeout(timeout), ref: () => timeout.ref(), unref: () => timeout.unref() };
 }
 
-export function patchTime(stage: Stage, world: World, patches: Patches): void {
-  const { globals, promises } = virtualTimers(world);
-  const Signal = abortSignalOf({
+export function patchTime(stage: RaceRuntime, world: World, patches: Patches): void {
+  const { globals, promises } = createVirtualTimers(world);
+  const Signal = createVirtualAbortSignal({
     setTimer: (callback, delayMs) => Object.assign(world.setTimer(callback, delayMs), { isDeadline: true }),
   });
   // Clear real timers too, because a timer may have been set before the exploration began.
@@ -69,17 +73,17 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
     };
   };
   // A driver's timer, such as a pool's idle timeout, can outlive the exploration. Only Node's own can be cleared then.
-  const start = (virtual: unknown, real: typeof startTimeout | typeof startInterval) =>
+  const start = (virtual: unknown, real: typeof realSetTimeout | typeof realSetInterval) =>
     new Proxy(virtual as Method, {
       apply: (target, self, args) => Reflect.apply(stage.context.isInsideCall ? real : target, self, args),
     });
   const own = {
-    setTimeout: start(globals.setTimeout, startTimeout),
-    setInterval: start(globals.setInterval, startInterval),
+    setTimeout: start(globals.setTimeout, realSetTimeout),
+    setInterval: start(globals.setInterval, realSetInterval),
     clearTimeout: clear('clearTimeout'),
     clearInterval: clear('clearInterval'),
     // Use the real `setImmediate`. The test may have installed fake timers, which would stall the Redis clients.
-    setImmediate: nextTurn,
+    setImmediate: realSetImmediate,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
   const bigint = (): bigint => BigInt(Math.round(stage.clock.elapsedMs * NS_PER_MS));
@@ -91,7 +95,11 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
     stage.hasReadDate ||= stage.context.isInsideCall !== true;
     return world.nowMs();
   };
-  patches.assign(globalThis, { ...own, Date: virtualDate({ ...world, nowMs }), queueMicrotask: microtask });
+  patches.assign(globalThis, {
+    ...own,
+    Date: createVirtualDate({ ...world, nowMs }),
+    queueMicrotask: realQueueMicrotask,
+  });
   patches.assign(timers, own);
   patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
   patches.assign(performance, { now: world.monotonicMs });
@@ -103,7 +111,7 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
  * Patches RealWorld, through which tidelock's locks bypass the global timers, so that locks created before the
  * exploration also use virtual time.
  */
-export function patchRealWorld(stage: Stage, world: World, patches: Patches): void {
+export function patchRealWorld(stage: RaceRuntime, world: World, patches: Patches): void {
   const startMs = new RealWorld().monotonicMs();
   const virtual: World = { ...world, monotonicMs: () => startMs + world.monotonicMs() };
   for (const name of ['nowMs', 'nowMicros', 'monotonicMs', 'random', 'randomName', 'setTimer'] as const)
@@ -113,7 +121,7 @@ export function patchRealWorld(stage: Stage, world: World, patches: Patches): vo
       (real) =>
         function (this: RealWorld, ...args: unknown[]) {
           // Use real time for code that no caller or hook started, such as other embedded servers in this process.
-          return stage.origin?.hasStarted
+          return stage.originActor?.hasStarted
             ? Reflect.apply(virtual[name], virtual, args)
             : real.apply(this, args);
         },
@@ -121,7 +129,7 @@ export function patchRealWorld(stage: Stage, world: World, patches: Patches): vo
 }
 
 export function patchRandom(world: World, patches: Patches): void {
-  const own = virtualCrypto(world);
+  const own = createVirtualCrypto(world);
   const { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID } = own;
   // A pool outlives the schedule. With seeded bytes it would repeat its IDs, and shift the caller's other numbers.
   const exceptPools = (real: Method) =>

@@ -39,7 +39,7 @@ export class LateReplies {
   }
 
   /** Whether an operation's reply would have to wait behind a late one. */
-  isBehind(operation: Operation): boolean {
+  isBehindLateReply(operation: Operation): boolean {
     return this.#held.some(({ connection }) => connection === connectionOf(operation));
   }
 
@@ -63,7 +63,7 @@ export class LateReplies {
       stack: request.stack,
       access: () => undefined,
       isReady: () => this.#held.find((each) => each.connection === connection) === held,
-      allows: () => false,
+      allowsFault: () => false,
       describe: () => `late reply to ${request.describe()}`,
       run: (own) => {
         own.reply = step.reply;
@@ -73,13 +73,13 @@ export class LateReplies {
     };
     const held = { connection, actor: step.actor, operation, isDeferred: step.isDeferred, send };
     this.#held.push(held);
-    step.actor.hold(operation);
+    step.actor.addPending(operation);
   }
 
   /** Delivers all replies, when a schedule is cut short. */
   flush(): void {
     for (const { actor, operation, send } of this.#held.splice(0)) {
-      actor.withdraw([operation]);
+      actor.removePending([operation]);
       send();
     }
   }

@@ -9,7 +9,7 @@
  * Real time is measured by counting 1 ms sleeps instead of reading a clock, because a debugger may pause the process.
  */
 import type { Actor } from './actor.ts';
-import type { Stage } from './current-caller.ts';
+import type { RaceRuntime } from './current-caller.ts';
 import type { RealIo } from './real-io.ts';
 
 /**
@@ -18,7 +18,7 @@ import type { RealIo } from './real-io.ts';
  */
 export const MAX_WAIT_MS = 5_000;
 /** The shortest wait before a query to another process counts as blocked. */
-const MIN_BLOCKED_MS = 15;
+const MIN_BLOCKED_WAIT_MS = 15;
 /**
  * How long to wait for a reply on a real socket that isn't used through the `steps` option, if the caller has already
  * returned or has other operations pending.
@@ -28,48 +28,48 @@ const MAX_SOCKET_WAIT_MS = 200;
  * A reply from another process may arrive in several chunks, so a virtual timer only fires after the sockets have been
  * silent for this many real milliseconds.
  */
-const SILENCE_MS = 3;
+const SOCKET_SILENCE_MS = 3;
 /**
  * A timer with a delay up to this long may be batching the work of several callers. So one caller may be waiting for
  * such a timer even though another caller has set it.
  */
 export const MAX_BATCHING_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
-const MAX_SPINS = 20;
+const MAX_IDLE_TURNS = 20;
 
 /** How long to wait for a query that doesn't seem to be blocked. */
 const MAX_QUERY_MS = 1_000;
 
 /** The databases' answer to whether all open queries wait for a lock. */
-interface LockAnswer {
+interface LockWaitStatus {
   /** Undefined if a database can't tell. */
   readonly areBlocked: boolean | undefined;
   /** How long the queries had been waited for, and how far the callers had got, when the databases were asked. */
-  readonly atMs: number;
+  readonly waitedMs: number;
   readonly progress: number;
 }
 
 function countProgress(actors: readonly Actor[]): number {
-  return actors.reduce((sum, { activity }) => sum + activity, 0);
+  return actors.reduce((sum, { activityCount }) => sum + activityCount, 0);
 }
 
 export class Quiescence {
   /** A multiplier for all waits. It is raised when two runs of the same schedule differ. */
-  patience = 1;
+  waitMultiplier = 1;
   /** Whether a caller was ever assumed to be blocked only because it had waited for a long time. */
-  hasGuessed = false;
-  readonly #stage: Stage;
+  hasAssumedBlocked = false;
+  readonly #runtime: RaceRuntime;
   readonly #io: RealIo;
   /** Asks the databases how many queries wait for a lock. */
-  readonly #countBlocked: () => Promise<number | undefined>;
+  readonly #countBlockedQueries: () => Promise<number | undefined>;
   /** Each actor's activity count at the moment when it was assumed to be blocked. */
-  readonly #blocked = new WeakMap<Actor, number>();
+  readonly #activityWhenBlocked = new WeakMap<Actor, number>();
   #slowestMs = 0;
   #onQuiet: (() => void)[] = [];
 
-  constructor(stage: Stage, io: RealIo, countBlocked: () => Promise<number | undefined>) {
-    this.#countBlocked = countBlocked;
-    this.#stage = stage;
+  constructor(stage: RaceRuntime, io: RealIo, countBlocked: () => Promise<number | undefined>) {
+    this.#countBlockedQueries = countBlocked;
+    this.#runtime = stage;
     this.#io = io;
   }
 
@@ -84,7 +84,7 @@ export class Quiescence {
    */
   async settle(actors: readonly Actor[], mayUnblock = true): Promise<void> {
     let isAlone = false;
-    let answer: LockAnswer | undefined;
+    let answer: LockWaitStatus | undefined;
     for (let waitedMs = 0; ; ) {
       await this.#drain();
       if (this.#onQuiet.length > 0) {
@@ -92,40 +92,42 @@ export class Quiescence {
         continue;
       }
       if (isAlone) this.#slowestMs = Math.max(this.#slowestMs, waitedMs);
-      const silent = actors.filter((actor) => this.isSilent(actor));
+      const silent = actors.filter((actor) => this.isWaitingExternally(actor));
       isAlone = silent.length > 0 && !this.canBeBlocked(silent, actors);
-      const undecided = silent.filter((actor) => mayUnblock || this.#blocked.get(actor) !== actor.activity);
+      const undecided = silent.filter(
+        (actor) => mayUnblock || this.#activityWhenBlocked.get(actor) !== actor.activityCount,
+      );
       const isQuerying =
-        !isAlone && undecided.some(({ calls }) => [...calls].some((step) => step.usesDatabase));
-      if (isQuerying && this.#stage.mayHoldLocks && waitedMs > 2 * (answer?.atMs ?? 0)) {
-        answer = await this.#askDatabases(actors, waitedMs);
+        !isAlone && undecided.some(({ openCalls }) => [...openCalls].some((step) => step.usesDatabase));
+      if (isQuerying && this.#runtime.mayHoldLocks && waitedMs > 2 * (answer?.waitedMs ?? 0)) {
+        answer = await this.#queryLockWaits(actors, waitedMs);
         continue;
       }
       const queryWaitMs = isQuerying ? this.#queryWaitMs(actors, answer) : undefined;
       const blockedAfterMs = isAlone ? MAX_WAIT_MS : (queryWaitMs ?? this.#blockedAfterMs(undecided));
       const limitMs = Math.max(blockedAfterMs, this.#socketWaitMs());
       if (waitedMs >= limitMs) {
-        this.hasGuessed ||= silent.length > 0;
-        for (const actor of silent) this.#blocked.set(actor, actor.activity);
-        this.#io.giveUp();
+        this.hasAssumedBlocked ||= silent.length > 0;
+        for (const actor of silent) this.#activityWhenBlocked.set(actor, actor.activityCount);
+        this.#io.stopAwaitingReplies();
         return;
       }
-      const { activity } = this.#stage;
-      await this.#stage.waitBriefly();
-      if (activity === this.#stage.activity) waitedMs++;
+      const { activityCount } = this.#runtime;
+      await this.#runtime.waitBriefly();
+      if (activityCount === this.#runtime.activityCount) waitedMs++;
     }
   }
 
-  async #askDatabases(actors: readonly Actor[], atMs: number): Promise<LockAnswer> {
+  async #queryLockWaits(actors: readonly Actor[], waitedMs: number): Promise<LockWaitStatus> {
     const progress = countProgress(actors);
-    const calls = actors.reduce((sum, { calls }) => sum + calls.size, 0);
-    const blocked = await this.#countBlocked();
-    return { atMs, progress, areBlocked: blocked === undefined ? undefined : blocked >= calls };
+    const calls = actors.reduce((sum, { openCalls }) => sum + openCalls.size, 0);
+    const blocked = await this.#countBlockedQueries();
+    return { waitedMs, progress, areBlocked: blocked === undefined ? undefined : blocked >= calls };
   }
 
   /** Returns how long to wait for open queries, or undefined if only their duration can tell whether they are blocked. */
-  #queryWaitMs(actors: readonly Actor[], answer: LockAnswer | undefined): number | undefined {
-    if (!this.#stage.mayHoldLocks || answer === undefined) return MAX_QUERY_MS;
+  #queryWaitMs(actors: readonly Actor[], answer: LockWaitStatus | undefined): number | undefined {
+    if (!this.#runtime.mayHoldLocks || answer === undefined) return MAX_QUERY_MS;
     if (answer.areBlocked === undefined) return undefined;
     return answer.areBlocked && answer.progress === countProgress(actors) ? 0 : MAX_QUERY_MS;
   }
@@ -138,30 +140,30 @@ export class Quiescence {
     const progress = () => countProgress(actors);
     const before = progress();
     for (let waitedMs = 0; waitedMs < limitMs && progress() === before; waitedMs++)
-      await this.#stage.waitBriefly();
+      await this.#runtime.waitBriefly();
     return progress() !== before;
   }
 
   /**
    * Whether the actor is waiting for something outside the scheduler's control, such as a database reply or a mutex.
    */
-  isSilent(actor: Actor): boolean {
+  isWaitingExternally(actor: Actor): boolean {
     if (!actor.hasStarted || actor.hasCrashed) return false;
-    if (actor.calls.size > 0) return true;
-    return actor.role !== 'background' && actor.ending === undefined && !this.#waitsForScheduler(actor);
+    if (actor.openCalls.size > 0) return true;
+    return actor.role !== 'background' && actor.callOutcome === undefined && !this.#waitsForScheduler(actor);
   }
 
   #waitsForScheduler(actor: Actor): boolean {
     return (
       actor.pending.length > 0 ||
-      actor.blocked.size > 0 ||
+      actor.blockedSteps.size > 0 ||
       actor.isSubscribed ||
-      Number.isFinite(this.#stage.clock.wakesAtMs(actor))
+      Number.isFinite(this.#runtime.clock.wakesAtMs(actor))
     );
   }
 
   /**
-   * Whether another caller may hold a lock or other resource that the `silent` actors (see `isSilent`) are waiting for.
+   * Whether another caller may hold a lock or other resource that the `silent` actors (see `isWaitingExternally`) are waiting for.
    */
   canBeBlocked(silent: readonly Actor[], actors: readonly Actor[]): boolean {
     const isUnderWay = (actor: Actor) =>
@@ -171,9 +173,9 @@ export class Quiescence {
     const waitsForItself = (actor: Actor) => actor.pending.length > 0;
     // A caller may be waiting for a timer that an earlier caller has set, if a module uses that timer to batch the work
     // of several callers.
-    const { nextAtMs, elapsedMs } = this.#stage.clock;
-    const mayAwaitTimer = ({ role, calls }: Actor) =>
-      role !== 'hook' && calls.size === 0 && nextAtMs <= elapsedMs + MAX_BATCHING_MS;
+    const { nextTimerAtMs, elapsedMs } = this.#runtime.clock;
+    const mayAwaitTimer = ({ role, openCalls }: Actor) =>
+      role !== 'hook' && openCalls.size === 0 && nextTimerAtMs <= elapsedMs + MAX_BATCHING_MS;
     return (
       silent.some(mayAwaitTimer) ||
       silent.some(waitsForItself) ||
@@ -182,9 +184,9 @@ export class Quiescence {
   }
 
   #blockedAfterMs(silent: readonly Actor[]): number {
-    if (silent.length === 0) return this.patience > 1 ? 1 : 0;
-    const minMs = this.#io.awaited.length > 0 ? MIN_BLOCKED_MS : 1;
-    return Math.min(MAX_WAIT_MS, (minMs + 2 * this.#slowestMs) * this.patience);
+    if (silent.length === 0) return this.waitMultiplier > 1 ? 1 : 0;
+    const minMs = this.#io.socketsAwaitingReply.length > 0 ? MIN_BLOCKED_WAIT_MS : 1;
+    return Math.min(MAX_WAIT_MS, (minMs + 2 * this.#slowestMs) * this.waitMultiplier);
   }
 
   /**
@@ -194,30 +196,30 @@ export class Quiescence {
    */
   #socketWaitMs(): number {
     if (!this.#io.hasSockets) return 0;
-    const { clock } = this.#stage;
-    const waits = this.#io.awaited
+    const { clock } = this.#runtime;
+    const waits = this.#io.socketsAwaitingReply
       .filter(({ isInsideCall }) => isInsideCall !== true)
       .map(({ actor }) =>
-        actor.ending !== undefined || actor.pending.length > 0
+        actor.callOutcome !== undefined || actor.pending.length > 0
           ? MAX_SOCKET_WAIT_MS
           : Math.min(MAX_WAIT_MS, clock.wakesAtMs(actor) - clock.elapsedMs),
       );
-    const { active } = this.#stage;
-    const hasTimeout = active.pending.length === 0 && active.ending === undefined;
-    const mayGetMore = hasTimeout && (active.role === 'hook' || this.#io.uncontrolled.length > 0);
-    return Math.max(mayGetMore ? SILENCE_MS : 0, ...waits);
+    const { activeActor } = this.#runtime;
+    const hasTimeout = activeActor.pending.length === 0 && activeActor.callOutcome === undefined;
+    const mayGetMore = hasTimeout && (activeActor.role === 'hook' || this.#io.uncontrolledIo.length > 0);
+    return Math.max(mayGetMore ? SOCKET_SILENCE_MS : 0, ...waits);
   }
 
   /** Runs the event loop until it has nothing left to do right away. */
   async #drain(): Promise<void> {
-    const stage = this.#stage;
-    for (let quiet = 0, spins = 0; quiet < (this.#io.hasSockets ? 3 : 1) * this.patience; spins++) {
-      const { activity } = stage;
-      await stage.turn();
-      const isWorking = this.#io.isWorking;
-      quiet = isWorking || (this.#io.hasSockets && activity !== stage.activity) ? 0 : quiet + 1;
+    const stage = this.#runtime;
+    for (let quiet = 0, spins = 0; quiet < (this.#io.hasSockets ? 3 : 1) * this.waitMultiplier; spins++) {
+      const { activityCount } = stage;
+      await stage.nextEventLoopTurn();
+      const isWorking = this.#io.hasBackgroundWork;
+      quiet = isWorking || (this.#io.hasSockets && activityCount !== stage.activityCount) ? 0 : quiet + 1;
       if (spins > MAX_WAIT_MS) return;
-      if (isWorking && spins > MAX_SPINS) await stage.waitBriefly();
+      if (isWorking && spins > MAX_IDLE_TURNS) await stage.waitBriefly();
     }
   }
 }

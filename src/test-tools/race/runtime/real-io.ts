@@ -8,10 +8,10 @@ import fs from 'node:fs';
 import net, { type Server, type Socket } from 'node:net';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from './actor.ts';
-import type { Context, Stage } from './current-caller.ts';
+import type { ActorContext, RaceRuntime } from './current-caller.ts';
 
 /** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
-const SHORT_WORK = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
+const SHORT_LIVED_RESOURCE_PATTERN = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
 
 /** The functions that use a whole file, and which of their arguments is its path. */
 const FILE_METHODS = [
@@ -25,7 +25,7 @@ type Endpoint = number | string | undefined;
 
 export class RealIo {
   /** Describes what the callers have used without the scheduler: the addresses of real sockets, with their port or path. */
-  readonly #uncontrolled = new Map<string, Endpoint>();
+  readonly #uncontrolledIo = new Map<string, Endpoint>();
   /** The endpoints of database drivers, which have traffic outside their queries, such as handshakes. */
   driverEndpoints: ReadonlySet<Endpoint> = new Set();
   /** The sockets on which a driver runs scheduled queries. */
@@ -33,91 +33,95 @@ export class RealIo {
   readonly #bytesReadAtWrite = new WeakMap<Socket, number>();
   readonly #paths = new WeakMap<Socket, string>();
   /** The drivers' handshakes and other work that will finish by itself. */
-  readonly #work = new Set<object>();
+  readonly #backgroundWork = new Set<object>();
   /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
   hasSockets = false;
   /** Whether a caller has sent a query through Prisma, whose own engine uses no socket of Node's. */
   usesPrisma = false;
-  readonly #stage: Stage;
-  readonly #isDiverted: (socket: Socket) => boolean;
+  readonly #runtime: RaceRuntime;
+  readonly #isRedirected: (socket: Socket) => boolean;
   /** Sockets that are connecting, or that have sent something and received nothing since. */
-  readonly #unanswered = new Map<Socket, Context>();
+  readonly #unansweredSockets = new Map<Socket, ActorContext>();
   /** The client ports of connections that a server in this process has accepted. */
   readonly #localPorts = new Set<number | undefined>();
   readonly #servers = new Map<Server, Actor>();
-  #cryptoJobs = 0;
+  #cryptoJobCount = 0;
 
   /** @param isDiverted whether a socket's writes go to the embedded Redis */
-  constructor(stage: Stage, patches: Patches, isDiverted: (socket: Socket) => boolean) {
-    this.#isDiverted = isDiverted;
-    this.#stage = stage;
+  constructor(stage: RaceRuntime, patches: Patches, isDiverted: (socket: Socket) => boolean) {
+    this.#isRedirected = isDiverted;
+    this.#runtime = stage;
     this.#watchSockets(patches);
     this.#watchServers(patches);
     this.#watchCrypto(patches);
     this.#watchFiles(patches);
   }
 
-  get uncontrolled(): readonly string[] {
-    return [...this.#uncontrolled].flatMap(([address, endpoint]) =>
+  get uncontrolledIo(): readonly string[] {
+    return [...this.#uncontrolledIo].flatMap(([address, endpoint]) =>
       this.driverEndpoints.has(endpoint) ? [] : [address],
     );
   }
 
-  noteUncontrolled(description: string): void {
-    this.#uncontrolled.set(description, undefined);
+  reportUncontrolled(description: string): void {
+    this.#uncontrolledIo.set(description, undefined);
   }
 
-  forgetUncontrolled(): void {
-    this.#uncontrolled.clear();
+  clearUncontrolled(): void {
+    this.#uncontrolledIo.clear();
   }
 
   /** Returns the function that marks the work as finished. */
-  beginWork(): () => void {
+  beginBackgroundWork(): () => void {
     const work = {};
-    this.#work.add(work);
+    this.#backgroundWork.add(work);
     return () => {
-      this.#work.delete(work);
-      this.#stage.noteActivity();
+      this.#backgroundWork.delete(work);
+      this.#runtime.recordActivity();
     };
   }
 
   /** Whether the event loop or the thread pool has work that will finish soon. */
-  get isWorking(): boolean {
+  get hasBackgroundWork(): boolean {
     return (
-      this.#cryptoJobs + this.#work.size > 0 ||
-      process.getActiveResourcesInfo().some((each) => SHORT_WORK.test(each))
+      this.#cryptoJobCount + this.#backgroundWork.size > 0 ||
+      process.getActiveResourcesInfo().some((each) => SHORT_LIVED_RESOURCE_PATTERN.test(each))
     );
   }
 
   /**
    * The sockets that are waiting for a reply from another process, each with the context of the code that wrote to it.
    */
-  get awaited(): readonly (Context & { readonly address: string })[] {
-    for (const socket of this.#unanswered.keys())
-      if (socket.destroyed || this.#isLocal(socket)) this.#unanswered.delete(socket);
+  get socketsAwaitingReply(): readonly (ActorContext & { readonly address: string })[] {
+    for (const socket of this.#unansweredSockets.keys())
+      if (socket.destroyed || this.#isLocal(socket)) this.#unansweredSockets.delete(socket);
       // A socket with the `onread` option, as postgres.js uses, receives data without calling `push`.
-      else if (socket.bytesRead > (this.#bytesReadAtWrite.get(socket) ?? 0)) this.#answered(socket);
-    return [...this.#unanswered].map(([socket, context]) => ({ ...context, address: addressOf(socket) }));
+      else if (socket.bytesRead > (this.#bytesReadAtWrite.get(socket) ?? 0)) this.#onSocketAnswered(socket);
+    return [...this.#unansweredSockets].map(([socket, context]) => ({
+      ...context,
+      address: addressOf(socket),
+    }));
   }
 
   /**
    * Stops waiting for replies on real sockets, except those used inside a call to an object in the `steps` option. Some
    * peers, such as a metrics collector, never reply.
    */
-  giveUp(): void {
-    this.#work.clear();
-    for (const [socket, { isInsideCall }] of this.#unanswered) if (!isInsideCall) this.#answered(socket);
+  stopAwaitingReplies(): void {
+    this.#backgroundWork.clear();
+    for (const [socket, { isInsideCall }] of this.#unansweredSockets)
+      if (!isInsideCall) this.#onSocketAnswered(socket);
   }
 
   /** Closes the servers of callers that never finished, such as supertest's. They would keep the process alive. */
   closeAbandonedServers(): void {
     for (const [server, owner] of this.#servers)
-      if (owner.ending === undefined || owner.role === 'background') {
+      if (owner.callOutcome === undefined || owner.role === 'background') {
         server.close();
         (server as { closeAllConnections?(): void }).closeAllConnections?.();
       }
     this.#servers.clear();
-    this.#unanswered.clear();
+    this.#unansweredSockets.clear();
   }
 
   #isLocal(socket: Socket): boolean {
@@ -127,23 +131,23 @@ export class RealIo {
     );
   }
 
-  #sent(socket: Socket): void {
+  #onSocketWrite(socket: Socket): void {
     if ('_isStdio' in socket) return;
     // Ignore a write to a child process's stdin unless it comes from code that one of the explored callers started.
     // Such writes can happen at any time: esbuild, for example, answers a ping every second.
-    if (!socket.readable && !socket.destroyed && this.#stage.origin?.isRetired !== false) return;
+    if (!socket.readable && !socket.destroyed && this.#runtime.originActor?.isRetired !== false) return;
     this.hasSockets = true;
-    this.#unanswered.set(socket, this.#stage.context);
+    this.#unansweredSockets.set(socket, this.#runtime.context);
     this.#bytesReadAtWrite.set(socket, socket.bytesRead);
-    this.#stage.noteActivity();
+    this.#runtime.recordActivity();
   }
 
-  #answered(socket: Socket): void {
-    const context = this.#unanswered.get(socket);
-    this.#unanswered.delete(socket);
+  #onSocketAnswered(socket: Socket): void {
+    const context = this.#unansweredSockets.get(socket);
+    this.#unansweredSockets.delete(socket);
     if (this.driverSockets.has(socket)) return;
     if (context?.actor.isScheduled && !context.isInsideCall && !this.#isLocal(socket))
-      this.#uncontrolled.set(addressOf(socket), this.#paths.get(socket) ?? socket.remotePort);
+      this.#uncontrolledIo.set(addressOf(socket), this.#paths.get(socket) ?? socket.remotePort);
   }
 
   #watchSockets(patches: Patches): void {
@@ -151,8 +155,8 @@ export class RealIo {
     const sending = (original: Method) =>
       function (this: Socket, ...args: unknown[]) {
         const result = original.apply(this, args);
-        if (io.#isDiverted(this)) io.#unanswered.delete(this);
-        else io.#sent(this);
+        if (io.#isRedirected(this)) io.#unansweredSockets.delete(this);
+        else io.#onSocketWrite(this);
         return result;
       };
     for (const name of ['connect', '_write', '_writev']) patches.wrap(net.Socket.prototype, name, sending);
@@ -174,9 +178,9 @@ export class RealIo {
       (original) =>
         function (this: Socket, ...args: unknown[]) {
           // The end of a connection, as when a pool closes an idle one, tells the callers nothing.
-          if (args[0] === null) io.#unanswered.delete(this);
-          else io.#answered(this);
-          io.#stage.noteActivity();
+          if (args[0] === null) io.#unansweredSockets.delete(this);
+          else io.#onSocketAnswered(this);
+          io.#runtime.recordActivity();
           return original.apply(this, args);
         },
     );
@@ -185,11 +189,11 @@ export class RealIo {
   #watchServers(patches: Patches): void {
     const accepted = (message: unknown) => {
       this.#localPorts.add((message as { socket: Socket }).socket.remotePort ?? 0);
-      this.#stage.noteActivity();
+      this.#runtime.recordActivity();
     };
     const requested = (message: unknown) => {
       accepted(message);
-      this.#stage.enterActive();
+      this.#runtime.enterActiveContext();
     };
     const listeners = { 'net.server.socket': accepted, 'http.server.request.start': requested };
     for (const [channel, listener] of Object.entries(listeners)) {
@@ -202,7 +206,7 @@ export class RealIo {
       'listen',
       (original) =>
         function (this: Server, ...args: unknown[]) {
-          const { actor } = io.#stage.context;
+          const { actor } = io.#runtime.context;
           if (actor.role !== 'hook') io.#servers.set(this, actor);
           return original.apply(this, args);
         },
@@ -214,9 +218,13 @@ export class RealIo {
     const uses = new Map<string, string>();
     const note = (file: unknown, use: string) => {
       const path = String(file);
-      if (typeof file === 'number' || this.#stage.origin === undefined || this.#stage.scheduled === undefined)
+      if (
+        typeof file === 'number' ||
+        this.#runtime.originActor === undefined ||
+        this.#runtime.scheduledActor === undefined
+      )
         return;
-      if ((uses.get(path) ?? use) !== use) this.noteUncontrolled(`the file ${path}`);
+      if ((uses.get(path) ?? use) !== use) this.reportUncontrolled(`the file ${path}`);
       uses.set(path, use);
     };
     for (const [name, use, at] of FILE_METHODS) {
@@ -240,14 +248,14 @@ export class RealIo {
   #watchCrypto(patches: Patches): void {
     const hook = createHook({
       init: (_id, type, _trigger, job: object) => {
-        if (type === 'PROMISE') this.#stage.notePromise();
-        if (type === 'prisma-client-request') this.usesPrisma ||= this.#stage.scheduled !== undefined;
+        if (type === 'PROMISE') this.#runtime.recordPromiseStack();
+        if (type === 'prisma-client-request') this.usesPrisma ||= this.#runtime.scheduledActor !== undefined;
         if (!type.endsWith('REQUEST')) return;
         const set = (ondone: Method) => {
-          this.#cryptoJobs++;
+          this.#cryptoJobCount++;
           const value = (...args: unknown[]) => {
-            this.#cryptoJobs--;
-            this.#stage.noteActivity();
+            this.#cryptoJobCount--;
+            this.#runtime.recordActivity();
             return ondone.apply(job, args);
           };
           Object.defineProperty(job, 'ondone', { value, writable: true });

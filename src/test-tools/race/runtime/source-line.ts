@@ -4,20 +4,21 @@ import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CallStack } from './actor.ts';
 
-const FRAME = /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
-const PACKAGE = /^.*[\\/]node_modules[\\/]/;
+const STACK_FRAME_PATTERN =
+  /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
+const NODE_MODULES_PREFIX_PATTERN = /^.*[\\/]node_modules[\\/]/;
 /**
  * Matches database drivers, Redis clients and mocking libraries, whose stack frames say nothing about the application.
  */
-const DRIVER =
+const DRIVER_PACKAGE_PATTERN =
   /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|@electric-sql|mysql2|mongodb|better-sqlite3|drizzle-orm|knex|kysely|typeorm|sequelize|mongoose|kareem|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
 /** The directory with tidelock's own code. */
-const OWN_DIRECTORY = /^.*[\\/](?:src(?=[\\/]test-tools[\\/]race[\\/])|dist)[\\/]/.exec(
+const TIDELOCK_DIRECTORY = /^.*[\\/](?:src(?=[\\/]test-tools[\\/]race[\\/])|dist)[\\/]/.exec(
   toPath(import.meta.url),
 )?.[0];
 
 /** Matches the frames of tidelock that await the caller. Vitest leaves out the word `async`. */
-const END_OF_CALLER = /\bat async |\bexploreInSandbox\b/;
+const CALLER_BOUNDARY_PATTERN = /\bat async |\bexploreInSandbox\b/;
 
 const MAX_EARLIER_STACKS = 500;
 
@@ -33,10 +34,10 @@ export type SourceMapper = (frame: Frame) => Frame | undefined;
 /** The frames of a stack, innermost first, without those of Node and tidelock. */
 export function parseFrames(stack: string): readonly Frame[] {
   return stack.split('\n').flatMap((text) => {
-    const [, path, line, column] = FRAME.exec(text) ?? [];
+    const [, path, line, column] = STACK_FRAME_PATTERN.exec(text) ?? [];
     if (path === undefined) return [];
     const file = toPath(path);
-    return OWN_DIRECTORY !== undefined && file.startsWith(OWN_DIRECTORY)
+    return TIDELOCK_DIRECTORY !== undefined && file.startsWith(TIDELOCK_DIRECTORY)
       ? []
       : [{ file, line: Number(line), column: Number(column) }];
   });
@@ -48,15 +49,15 @@ function toPath(location: string): string {
 
 export function isUserFrame({ file }: Frame): boolean {
   // A package's source map may point outside the package, to a file that it doesn't ship.
-  return !PACKAGE.test(file) && existsSync(file);
+  return !NODE_MODULES_PREFIX_PATTERN.test(file) && existsSync(file);
 }
 
 export interface CallSite {
   /** The innermost line of the user's code, such as `src/seats.ts:12`. */
-  readonly user: string | undefined;
+  readonly userLocation: string | undefined;
   /** The file and line in a third-party package, if that package issued the operation on the user's behalf. */
-  readonly library: string | undefined;
-  /** Whether the user's code wasn't on the stack. `user` is then the user's line that ran most recently. */
+  readonly libraryLocation: string | undefined;
+  /** Whether the user's code wasn't on the stack. `userLocation` is then the user's line that ran most recently. */
   readonly isIndirect: boolean;
 }
 
@@ -67,11 +68,15 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
   const user = frame && (mapper(frame) ?? frame);
   const library = frames
     .slice(0, at < 0 ? undefined : at)
-    .filter(({ file }) => PACKAGE.test(file))
-    .map(({ file, line }) => `${file.replace(PACKAGE, '')}:${line}`)
-    .find((place) => !DRIVER.test(place));
+    .filter(({ file }) => NODE_MODULES_PREFIX_PATTERN.test(file))
+    .map(({ file, line }) => `${file.replace(NODE_MODULES_PREFIX_PATTERN, '')}:${line}`)
+    .find((place) => !DRIVER_PACKAGE_PATTERN.test(place));
   const place = user && `${relative(process.cwd(), user.file)}:${user.line}`;
-  return { user: place?.replaceAll(sep, '/'), library: library?.replaceAll(sep, '/'), isIndirect: at < 0 };
+  return {
+    userLocation: place?.replaceAll(sep, '/'),
+    libraryLocation: library?.replaceAll(sep, '/'),
+    isIndirect: at < 0,
+  };
 }
 
 /**
@@ -81,7 +86,8 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
 function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   const lines = stack?.error.stack?.split('\n') ?? [];
   const end = lines.findIndex(
-    (line) => END_OF_CALLER.test(line) && parseFrames(line).length === 0 && FRAME.test(line),
+    (line) =>
+      CALLER_BOUNDARY_PATTERN.test(line) && parseFrames(line).length === 0 && STACK_FRAME_PATTERN.test(line),
   );
   return parseFrames(lines.slice(0, end < 0 ? undefined : end).join('\n'));
 }

@@ -2,15 +2,15 @@
 import { isError } from '../../../base/error.ts';
 import { dateNow } from '../../../base/event-loop.ts';
 
-const TIMESTAMP = /(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
+const TIMESTAMP_PATTERN = /(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
 /** Only the date of a timestamp is examined, because it may be in any time zone. */
-const PRESENT_MARGIN_MS = 2 * 24 * 60 * 60 * 1000;
+const CURRENT_DATE_MARGIN_MS = 2 * 24 * 60 * 60 * 1000;
 
 /** Thrown for a value whose contents wouldn't appear in its JSON representation, such as a function. */
-export class OpaqueValue extends Error {}
+export class OpaqueValueError extends Error {}
 
 /** JSON, extended with Map, Set, BigInt and errors. An opaque value is shown by its class. */
-export function showValue(value: unknown): string {
+export function formatValue(value: unknown): string {
   try {
     return serialize(value, false);
   } catch {
@@ -20,16 +20,16 @@ export function showValue(value: unknown): string {
 
 /**
  * Formats a value for comparison between schedules.
- * @throws OpaqueValue if the value's contents can't be serialized, so that different values would look equal
+ * @throws OpaqueValueError if the value's contents can't be serialized, so that different values would look equal
  */
-export function showValueExactly(value: unknown): string {
-  if (typeof value === 'function') throw new OpaqueValue('a function');
+export function formatValueExactly(value: unknown): string {
+  if (typeof value === 'function') throw new OpaqueValueError('a function');
   try {
     return serialize(value, true);
   } catch (error) {
-    throw error instanceof OpaqueValue
+    throw error instanceof OpaqueValueError
       ? error
-      : new OpaqueValue(`${describeClass(value)} that can't be serialised`);
+      : new OpaqueValueError(`${describeClass(value)} that can't be serialised`);
   }
 }
 
@@ -43,7 +43,7 @@ function serialize(root: unknown, isExact: boolean): string {
       return [...(value as Iterable<unknown>)];
     if (tag === '[object ArrayBuffer]') return [...new Uint8Array(value as ArrayBuffer)];
     if (isPlainObject(value) || Object.keys(value).length > 0) return value;
-    if (isExact) throw new OpaqueValue(describeClass(value));
+    if (isExact) throw new OpaqueValueError(describeClass(value));
     return describeClass(value);
   };
   return JSON.stringify(root, replace) ?? String(root);
@@ -51,13 +51,13 @@ function serialize(root: unknown, isExact: boolean): string {
 
 /** Replaces each timestamp for whose date `label` returns a string. */
 export function maskDates(text: string, label: (date: string) => string | undefined): string {
-  return text.replace(TIMESTAMP, (all, date: string) => label(date) ?? all);
+  return text.replace(TIMESTAMP_PATTERN, (all, date: string) => label(date) ?? all);
 }
 
 /** Hides the timestamps of the present, such as those that a database generates for `DEFAULT now()`. */
-export function maskPresent(text: string, nowMs = dateNow()): string {
+export function maskCurrentTimestamps(text: string, nowMs = dateNow()): string {
   return maskDates(text, (date) =>
-    Math.abs(Date.parse(date) - nowMs) < PRESENT_MARGIN_MS ? '<now>' : undefined,
+    Math.abs(Date.parse(date) - nowMs) < CURRENT_DATE_MARGIN_MS ? '<now>' : undefined,
   );
 }
 

@@ -3,7 +3,7 @@ import { type Actor, Step } from '../runtime/actor.ts';
 import { MAX_BATCHING_MS } from '../runtime/quiescence.ts';
 import type { Sandbox } from './sandbox.ts';
 
-const MAX_ROUNDS = 20;
+const MAX_CLEANUP_ROUNDS = 20;
 const MAX_WAIT_MS = 500;
 /** Callers that have returned, and still have timers after this many timers and steps, are assumed never to stop. */
 const MAX_LEFTOVER_TIMER_ROUNDS = 60;
@@ -13,22 +13,27 @@ const MAX_LEFTOVER_TIMER_ROUNDS = 60;
  * connections, row locks and mutexes. Background callers are just stopped.
  */
 export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
-  const { host, io, stage, quiescence } = sandbox;
+  const { host, io, runtime, quiescence } = sandbox;
   const stop = (actor: Actor) => releaseResources(sandbox, Object.assign(actor, { hasCrashed: true }));
-  if (!stage.replies.isEmpty) {
-    stage.replies.flush();
+  if (!runtime.lateReplies.isEmpty) {
+    runtime.lateReplies.flush();
     await quiescence.settle([]);
   }
   const clients = actors.filter(({ role, hasStarted }) => role === 'client' && hasStarted);
   const unfinished = clients.filter((actor) => actor.hasCrashed || !actor.isFinished);
   for (const actor of actors) if (actor.role === 'background') await stop(actor);
   for (const actor of unfinished) Object.assign(actor, { isScheduled: false, hasCrashed: false });
-  for (let round = 0; round < MAX_ROUNDS && unfinished.some(({ isFinished }) => !isFinished); round++) {
+  for (
+    let round = 0;
+    round < MAX_CLEANUP_ROUNDS && unfinished.some(({ isFinished }) => !isFinished);
+    round++
+  ) {
     await runOperations(sandbox, unfinished);
     if (!(await fireNextTimer(sandbox, unfinished)) && !unfinished.some(isBusy)) break;
   }
   for (const actor of unfinished) await stop(actor);
-  if (unfinished.length === 0 && sandbox.timing.gap === undefined) await runLeftoverTimers(sandbox, clients);
+  if (unfinished.length === 0 && sandbox.timerPolicy.coverageWarning === undefined)
+    await runLeftoverTimers(sandbox, clients);
   await flushShortTimers(sandbox, actors);
   for (const actor of actors) actor.isRetired = true;
   io.closeAbandonedServers();
@@ -36,20 +41,20 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
 }
 
 /** Simulates the death of a caller's process. */
-export async function releaseResources({ host, stage }: Sandbox, actor: Actor): Promise<void> {
+export async function releaseResources({ host, runtime }: Sandbox, actor: Actor): Promise<void> {
   host.disconnect(actor);
   const releases = actor.onCrash
     .splice(0)
-    .map((release) => stage.run({ actor, isInsideCall: true }, async () => release()));
+    .map((release) => runtime.run({ actor, isInsideCall: true }, async () => release()));
   // Don't wait for the cleanup if the caller has a blocked query. The rollback is queued behind that query, so it
   // can't run until the query is unblocked.
-  let isDone = releases.length === 0 || actor.calls.size > 0;
+  let isDone = releases.length === 0 || actor.openCalls.size > 0;
   void Promise.allSettled(releases).then(() => (isDone = true));
-  for (let waitedMs = 0; !isDone && waitedMs < MAX_WAIT_MS; waitedMs++) await stage.waitBriefly();
+  for (let waitedMs = 0; !isDone && waitedMs < MAX_WAIT_MS; waitedMs++) await runtime.waitBriefly();
 }
 
-function isBusy({ ready, calls }: Actor): boolean {
-  return ready.length + calls.size > 0;
+function isBusy({ readyOperations, openCalls }: Actor): boolean {
+  return readyOperations.length + openCalls.size > 0;
 }
 
 /**
@@ -57,10 +62,10 @@ function isBusy({ ready, calls }: Actor): boolean {
  * schedules wait for it.
  */
 async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
-  const { stage, timing, quiescence } = sandbox;
+  const { runtime, timerPolicy, quiescence } = sandbox;
   let sender: Actor | undefined;
-  const noteSender = (actor: Actor) => timing.noteTail((sender = actor));
-  stage.onSynchronousStep = ({ actor }) => noteSender(actor);
+  const noteSender = (actor: Actor) => timerPolicy.recordTrailingWork((sender = actor));
+  runtime.onSynchronousStep = ({ actor }) => noteSender(actor);
   for (let round = 0; round < MAX_LEFTOVER_TIMER_ROUNDS; round++) {
     const busy = round === 0 ? undefined : actors.find(isBusy);
     if (busy !== undefined) {
@@ -70,7 +75,7 @@ async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Pr
     else return;
   }
   if (sender === undefined) return;
-  timing.noteEndlessTail(sender);
+  timerPolicy.reportEndlessTrailingWork(sender);
   for (const actor of actors) actor.isScheduled = false;
   await runOperations(sandbox, actors);
 }
@@ -81,8 +86,8 @@ async function fireNextTimer(
   actors: readonly Actor[],
   owners?: readonly Actor[],
 ): Promise<boolean> {
-  const atMs = Math.min(...actors.map((actor) => sandbox.stage.clock.wakesAtMs(actor)));
-  if (Number.isFinite(atMs)) await sandbox.passTime(atMs, owners);
+  const atMs = Math.min(...actors.map((actor) => sandbox.runtime.clock.wakesAtMs(actor)));
+  if (Number.isFinite(atMs)) await sandbox.advanceTime(atMs, owners);
   return Number.isFinite(atMs);
 }
 
@@ -91,26 +96,30 @@ async function fireNextTimer(
  * pending, and never set another.
  */
 async function flushShortTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
-  const { clock } = sandbox.stage;
+  const { clock } = sandbox.runtime;
   const untilMs = clock.elapsedMs + MAX_BATCHING_MS;
   if (!clock.hasTimerBy(untilMs)) return;
   for (const actor of actors) actor.isScheduled = false;
-  await sandbox.passTime(untilMs);
+  await sandbox.advanceTime(untilMs);
   await sandbox.quiescence.settle([]);
 }
 
 /** Runs the actors' pending operations, and lets the actors react to the replies. */
-async function runOperations({ stage, quiescence, io }: Sandbox, actors: readonly Actor[]): Promise<void> {
+async function runOperations({ runtime, quiescence, io }: Sandbox, actors: readonly Actor[]): Promise<void> {
   for (const actor of actors)
-    for (let next = actor.ready[0]; next !== undefined; next = actor.ready[0]) {
-      actor.withdraw([next]);
+    for (let next = actor.readyOperations[0]; next !== undefined; next = actor.readyOperations[0]) {
+      actor.removePending([next]);
       next.run(new Step(actor, 0));
     }
   await quiescence.settle([]);
   const awaitsQuery = () =>
-    actors.every(({ ready }) => ready.length === 0) &&
-    actors.some(({ calls }) => [...calls].some((step) => step.usesDatabase));
-  for (let waitedMs = 0; (io.awaited.length > 0 || awaitsQuery()) && waitedMs < MAX_WAIT_MS; waitedMs++)
-    await stage.waitBriefly();
+    actors.every(({ readyOperations }) => readyOperations.length === 0) &&
+    actors.some(({ openCalls }) => [...openCalls].some((step) => step.usesDatabase));
+  for (
+    let waitedMs = 0;
+    (io.socketsAwaitingReply.length > 0 || awaitsQuery()) && waitedMs < MAX_WAIT_MS;
+    waitedMs++
+  )
+    await runtime.waitBriefly();
   await quiescence.settle([]);
 }

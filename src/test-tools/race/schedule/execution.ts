@@ -4,9 +4,9 @@ import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/held-call.ts';
 import { releaseResources } from './clean-up.ts';
-import { type Fault, isFault, isLatency, type Move, runner } from './move.ts';
+import { callerOfMove, type Fault, isFault, isLatency, type Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
-import { type Memory, StepChoices, type StepMove } from './step-choices.ts';
+import { type MemoryModel, StepChoices, type StepMove } from './step-choices.ts';
 
 /** A schedule with more moves than this is assumed to be infinite. */
 export const MAX_MOVES = 3_000;
@@ -33,7 +33,7 @@ export interface ExecutionOptions {
 }
 
 export interface Assumptions {
-  readonly memory: Memory;
+  readonly memory: MemoryModel;
   /** Whether a caller's operation may run before another's that was sent earlier on the same connection. */
   readonly mayOvertake: boolean;
   /** If set, the callers get other random numbers, but sleep for these times, which they had in an earlier run. */
@@ -52,9 +52,9 @@ export class Execution {
   readonly moves: Move[] = [];
   readonly events: TraceEvent[] = [];
   /** The times at which the clock has stood. */
-  readonly instants: number[];
+  readonly clockTimesMs: number[];
   /** The indexes of the moves after which a caller had an operation waiting that another one then overtook. */
-  readonly overtakenAfter = new Set<number>();
+  readonly overtakenMoveIndexes = new Set<number>();
   /** Whether a caller has started while one that had returned still had a timer pending, or work that it had begun. */
   overlapsTimer = false;
   /** Whether time has passed while no caller was running. */
@@ -67,12 +67,12 @@ export class Execution {
   /** Whether every caller has started after the earlier ones had finished. */
   #isSerial = true;
   /** How many times in a row the callers have polled: sent commands that changed nothing, and then slept. */
-  #idlePolls = 0;
-  #writesAtLastWait: number;
+  #idlePollCount = 0;
+  #writeCountAtLastWait: number;
   #hasSteppedSinceWait = false;
   /** How often each operation has run since the last write, to detect loops that spin without sleeping. */
-  readonly #repeats = new Map<string, number>();
-  #spinning: Actor | undefined;
+  readonly #runCountByOperation = new Map<string, number>();
+  #spinningActor: Actor | undefined;
   #lastStep: Step | undefined;
   #clientRanAtMs: number;
 
@@ -83,103 +83,109 @@ export class Execution {
     this.actors = options.callers.map(
       ({ role }, index) => new Actor(index, role, assumptions.reseedWith?.[index]),
     );
-    this.#choices = new StepChoices(this.actors, sandbox.stage.replies, assumptions.memory);
-    this.instants = [this.nowMs];
-    this.#writesAtLastWait = this.#writes;
+    this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, assumptions.memory);
+    this.clockTimesMs = [this.nowMs];
+    this.#writeCountAtLastWait = this.#writeCount;
     this.#clientRanAtMs = this.nowMs;
   }
 
   get nowMs(): number {
-    return this.#sandbox.stage.clock.elapsedMs;
+    return this.#sandbox.runtime.clock.elapsedMs;
   }
 
-  get #writes(): number {
+  get #writeCount(): number {
     return this.actors.reduce((sum, { writes }) => sum + writes.length, this.#sandbox.host.server.writes);
   }
 
   async startBackgroundCallers(): Promise<void> {
-    for (const actor of this.actors) if (actor.role === 'background') await this.#start(actor);
+    for (const actor of this.actors) if (actor.role === 'background') await this.#startActor(actor);
   }
 
   /** The callers that are in the middle of their work. */
-  get running(): readonly Actor[] {
+  get runningActors(): readonly Actor[] {
     return this.actors.filter((actor) =>
-      actor.role === 'client' ? actor.hasStarted && !actor.isFinished : actor.ready.length > 0,
+      actor.role === 'client' ? actor.hasStarted && !actor.isFinished : actor.readyOperations.length > 0,
     );
   }
 
   /** The clients that have a timer pending, even if they have returned. */
   get #sleepers(): readonly Actor[] {
-    const { timing } = this.#sandbox;
-    return this.actors.filter((actor) => actor.role === 'client' && Number.isFinite(timing.wakesAtMs(actor)));
+    const { timerPolicy } = this.#sandbox;
+    return this.actors.filter(
+      (actor) => actor.role === 'client' && Number.isFinite(timerPolicy.wakesAtMs(actor)),
+    );
   }
 
   /** Whether a caller that has returned still has a timer pending. */
-  get hasTail(): boolean {
-    return this.#sandbox.timing.hasTail && this.#sleepers.some(({ isFinished }) => isFinished);
+  get hasTrailingTimer(): boolean {
+    return (
+      this.#sandbox.timerPolicy.exploresTrailingWork && this.#sleepers.some(({ isFinished }) => isFinished)
+    );
   }
 
   /**
    * The caller that must run next, because it has just started. Unless the callers share memory, it doesn't matter when
    * a caller runs the code before its first operation.
    */
-  get pinned(): number | undefined {
+  get pinnedCaller(): number | undefined {
     const move = this.moves.at(-1);
     if (move?.kind !== 'start' || this.#assumptions.memory === 'shared') return undefined;
-    return this.#actor(move.caller).ready.length > 0 ? move.caller : undefined;
+    return this.#actorAt(move.caller).readyOperations.length > 0 ? move.caller : undefined;
   }
 
   /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
-    const { pinned } = this;
-    if (pinned !== undefined) return this.#stepsOf(this.#actor(pinned));
+    const { pinnedCaller } = this;
+    if (pinnedCaller !== undefined) return this.#stepsOf(this.#actorAt(pinnedCaller));
     const starts = this.actors
       .filter(({ hasStarted, hasCrashed, index }) => !hasStarted && !hasCrashed && startable(index))
       .map(({ index }) => ({ kind: 'start' as const, caller: index }));
-    const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
-    const series = this.#choices.continueSeries(steps);
+    const steps = this.actors.flatMap((actor) => (actor === this.#spinningActor ? [] : this.#stepsOf(actor)));
+    const series = this.#choices.continueLateSeries(steps);
     if (series.length > 0) return series;
-    const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
+    const wait = steps.length > 0 ? undefined : this.#findWaitMove(starts.length > 0);
     // While a caller is polling, don't offer to start another caller, because starting it has the same result in every
     // iteration of the polling loop.
-    const isPolling = this.#idlePolls > 0 && this.#writesAtLastWait === this.#writes;
+    const isPolling = this.#idlePollCount > 0 && this.#writeCountAtLastWait === this.#writeCount;
     const align = ({ caller }: { caller: number }) =>
-      this.#sandbox.timing.alignStarts(caller, this.#sleepers, wait?.ms ?? 0);
+      this.#sandbox.timerPolicy.listAlignedStarts(caller, this.#sleepers, wait?.ms ?? 0);
     const moves =
       wait === undefined
-        ? [...steps, ...starts, ...(steps.length > 0 ? this.#latency() : [])]
+        ? [...steps, ...starts, ...(steps.length > 0 ? this.#listLatencyMoves() : [])]
         : [wait, ...(isPolling ? [] : [...starts, ...starts.flatMap(align)])];
-    if (moves.length === 0 && this.#spinning !== undefined) moves.push(...this.#stepsOf(this.#spinning));
-    return moves.length === 0 ? moves : [...moves, ...this.#otherFaults()];
+    if (moves.length === 0 && this.#spinningActor !== undefined)
+      moves.push(...this.#stepsOf(this.#spinningActor));
+    return moves.length === 0 ? moves : [...moves, ...this.#listCrashAndExpiryMoves()];
   }
 
   #stepsOf(actor: Actor): readonly StepMove[] {
-    const faults = (['lost reply', 'lag'] as const).filter((fault) => this.#allows(fault));
+    const faults = (['lost reply', 'lag'] as const).filter((fault) => this.#allowsFault(fault));
     return this.#choices
-      .of(actor)
+      .listSteps(actor)
       .filter(
-        ({ choice }) => this.#assumptions.mayOvertake || this.#findOvertaken(actor, choice).length === 0,
+        ({ operationIndex }) =>
+          this.#assumptions.mayOvertake || this.#findOvertakenActors(actor, operationIndex).length === 0,
       )
       .flatMap((move) => [
         move,
         ...faults
-          .filter((fault) => !move.isLate && actor.ready[move.choice]?.allows(fault))
+          .filter((fault) => !move.isLate && actor.readyOperations[move.operationIndex]?.allowsFault(fault))
           .map((fault) => ({ ...move, fault })),
       ]);
   }
 
   /** Returns the other callers that are ahead of an operation on its connection. */
-  #findOvertaken(actor: Actor, choice: number): readonly Actor[] {
-    const own = actor.ready[choice]?.sentOn;
+  #findOvertakenActors(actor: Actor, choice: number): readonly Actor[] {
+    const own = actor.readyOperations[choice]?.sharedQueuePosition;
     if (own === undefined) return [];
-    const isAhead = ({ sentOn }: Operation) =>
-      sentOn?.connection === own.connection && sentOn.position < own.position;
+    const isAhead = ({ sharedQueuePosition }: Operation) =>
+      sharedQueuePosition?.connection === own.connection && sharedQueuePosition.position < own.position;
     return this.actors.filter((other) => other !== actor && !other.hasCrashed && other.pending.some(isAhead));
   }
 
-  #latency(): readonly Move[] {
-    const { timing, host } = this.#sandbox;
-    const ms = timing.findLatencyMs(this.actors);
+  #listLatencyMoves(): readonly Move[] {
+    const { timerPolicy, host } = this.#sandbox;
+    const ms = timerPolicy.findLatencyMs(this.actors);
     if (ms === undefined || this.moves.some(isLatency) || host.nextTimeoutAtMs <= this.nowMs + ms) return [];
     // A caller that sleeps after a failed write only tries again, as it would if it had started later.
     const isRetrying = (actor: Actor) => {
@@ -187,22 +193,25 @@ export class Execution {
         this.events.findLast((event): event is Step => event.kind === 'step' && event.actor === actor) ?? {};
       return footprint !== undefined && footprint.intents.size > 0 && footprint.writes.size === 0;
     };
-    if (this.#sleepers.filter((actor) => timing.wakesAtMs(actor) === this.nowMs + ms).every(isRetrying))
+    if (this.#sleepers.filter((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + ms).every(isRetrying))
       return [];
     const { server } = host;
-    const expires = server.expiring.some(({ db, key }) => (server.ask(db, 'PTTL', key) as number) <= ms);
+    const expires = server.keysWithTtl.some(
+      ({ db, key }) => (server.runInternalCommand(db, 'PTTL', key) as number) <= ms,
+    );
     return expires ? [] : [{ kind: 'wait', ms, isLatency: true }];
   }
 
   /** Whether this fault can still be injected. A schedule has at most one. */
-  #allows(fault: Fault): boolean {
+  #allowsFault(fault: Fault): boolean {
     return !this.#hasFault && this.#options.faults.includes(fault);
   }
 
-  #otherFaults(): readonly Move[] {
+  #listCrashAndExpiryMoves(): readonly Move[] {
     // A late reply makes no difference to a caller that crashes.
-    const crashes = this.#allows('crash') && this.#sandbox.stage.replies.isEmpty ? this.running : [];
-    const expiries = this.#allows('expiry') ? this.#sandbox.host.server.expiring : [];
+    const crashes =
+      this.#allowsFault('crash') && this.#sandbox.runtime.lateReplies.isEmpty ? this.runningActors : [];
+    const expiries = this.#allowsFault('expiry') ? this.#sandbox.host.server.keysWithTtl : [];
     return [
       ...crashes.map(({ index }): Move => ({ kind: 'crash', caller: index })),
       ...expiries.map((place): Move => ({ kind: 'expiry', ...place })),
@@ -210,110 +219,120 @@ export class Execution {
   }
 
   /** Returns the move that advances time to the next timer or timeout, unless waiting can't lead to progress. */
-  #nextWait(canStart: boolean): (Move & { kind: 'wait' }) | undefined {
-    const { stage, host, timing } = this.#sandbox;
-    let atMs = Math.min(host.nextTimeoutAtMs, ...this.actors.map((actor) => timing.wakesAtMs(actor)));
-    const isIdle = this.#idlePolls >= MAX_IDLE_POLLS;
-    if (!this.running.some(({ role }) => role === 'client')) {
+  #findWaitMove(canStart: boolean): (Move & { kind: 'wait' }) | undefined {
+    const { runtime, host, timerPolicy } = this.#sandbox;
+    let atMs = Math.min(host.nextTimeoutAtMs, ...this.actors.map((actor) => timerPolicy.wakesAtMs(actor)));
+    const isIdle = this.#idlePollCount >= MAX_IDLE_POLLS;
+    if (!this.runningActors.some(({ role }) => role === 'client')) {
       const hasBackground = this.actors.some(({ role, hasCrashed }) => role === 'background' && !hasCrashed);
       const isOver = !hasBackground || isIdle || atMs > this.#clientRanAtMs + BACKGROUND_GRACE_MS;
-      if (isOver && !this.hasTail) return undefined;
+      if (isOver && !this.hasTrailingTimer) return undefined;
     } else if (canStart) {
-      if ((isIdle && host.server.expiring.length === 0) || this.moves.length > MAX_MOVES / 2)
+      if ((isIdle && host.server.keysWithTtl.length === 0) || this.moves.length > MAX_MOVES / 2)
         return undefined;
-    } else if (!Number.isFinite(atMs)) atMs = stage.clock.nextAtMs;
+    } else if (!Number.isFinite(atMs)) atMs = runtime.clock.nextTimerAtMs;
     return Number.isFinite(atMs) ? { kind: 'wait', ms: atMs - this.nowMs } : undefined;
   }
 
   /** Makes a move, waits for quiescence, and returns the resources that the move touched. */
-  async make(move: Move): Promise<Footprint> {
-    const before = this.actors.map(({ activity }) => activity);
-    const writes = this.#writes;
+  async makeMove(move: Move): Promise<Footprint> {
+    const before = this.actors.map(({ activityCount }) => activityCount);
+    const writes = this.#writeCount;
     this.moves.push(move);
     this.#choices.observe(move);
     this.#hasFault ||= isFault(move);
     const footprint = await this.#dispatch(move);
     await this.#awaitBlockedCallers();
-    const mover = 'caller' in move ? this.#actor(move.caller) : undefined;
+    const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
     // A crashed caller's last query may finish at any time, but can't affect its code any more.
     footprint.isGlobal ||= this.actors.some(
-      (actor) => actor !== mover && !actor.hasCrashed && actor.activity !== before[actor.index],
+      (actor) => actor !== mover && !actor.hasCrashed && actor.activityCount !== before[actor.index],
     );
-    if (mover?.role === 'client' || this.running.some(({ role }) => role === 'client'))
+    if (mover?.role === 'client' || this.runningActors.some(({ role }) => role === 'client'))
       this.#clientRanAtMs = this.nowMs;
     this.#detectSpinning(move, writes);
     return footprint;
   }
 
   async #dispatch(move: Move): Promise<Footprint> {
-    if (move.kind === 'step') return this.#step(move);
+    if (move.kind === 'step') return this.#runStep(move);
     const footprint = new Footprint();
     if (move.kind === 'start') {
       footprint.isGlobal = move.afterMs !== undefined;
-      if (move.afterMs !== undefined) await this.#wait(move.afterMs);
+      if (move.afterMs !== undefined) await this.#advanceTime(move.afterMs);
       this.overlapsTimer ||=
-        this.hasTail || this.running.some(({ role, ending }) => role === 'client' && ending);
-      this.#isSerial &&= !this.overlapsTimer && !this.running.some(({ role }) => role === 'client');
-      await this.#start(this.#actor(move.caller));
+        this.hasTrailingTimer ||
+        this.runningActors.some(({ role, callOutcome }) => role === 'client' && callOutcome);
+      this.#isSerial &&= !this.overlapsTimer && !this.runningActors.some(({ role }) => role === 'client');
+      await this.#startActor(this.#actorAt(move.caller));
       return footprint;
     }
     footprint.isGlobal = true;
     if (move.kind === 'wait') {
-      const { timing } = this.#sandbox;
-      const woken = this.#sleepers.find((actor) => timing.wakesAtMs(actor) === this.nowMs + move.ms);
-      await this.#wait(move.ms);
-      if (woken !== undefined && this.#isSerial && !this.#hasFault) timing.noteWakeUp(woken);
-    } else if (move.kind === 'crash') await this.#crash(move.caller);
+      const { timerPolicy } = this.#sandbox;
+      const woken = this.#sleepers.find((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms);
+      await this.#advanceTime(move.ms);
+      if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
+    } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
     else {
       this.events.push({ kind: 'expiry', key: toText(move.key) });
       footprint.writes.add(resourceName(move));
-      this.#sandbox.host.server.ask(move.db, 'DEL', move.key);
+      this.#sandbox.host.server.runInternalCommand(move.db, 'DEL', move.key);
     }
     await this.#settle();
     return footprint;
   }
 
-  async #start(actor: Actor): Promise<void> {
+  async #startActor(actor: Actor): Promise<void> {
     this.#sandbox.start(actor, (this.#options.callers[actor.index] as Caller).run);
     await this.#settle();
   }
 
-  async #step({ caller, choice, fault, isLate = false, isDeferred = false }: StepMove): Promise<Footprint> {
-    const actor = this.#actor(caller);
-    const step = new Step(actor, choice, fault);
-    const { stage } = this.#sandbox;
+  async #runStep({
+    caller,
+    operationIndex,
+    fault,
+    isLate = false,
+    isDeferred = false,
+  }: StepMove): Promise<Footprint> {
+    const actor = this.#actorAt(caller);
+    const step = new Step(actor, operationIndex, fault);
+    const { runtime } = this.#sandbox;
     this.events.push(step);
     this.#lastStep = step;
     this.#hasSteppedSinceWait = true;
-    let next = actor.ready[choice];
-    for (const { index } of this.#findOvertaken(actor, choice))
-      this.overtakenAfter.add(this.moves.findLastIndex((move) => runner(move) === index));
+    let next = actor.readyOperations[operationIndex];
+    for (const { index } of this.#findOvertakenActors(actor, operationIndex))
+      this.overtakenMoveIndexes.add(this.moves.findLastIndex((move) => callerOfMove(move) === index));
     step.isDeferred = isDeferred;
-    step.isLate = isLate || isDeferred || (next !== undefined && stage.replies.isBehind(next));
+    step.isLate = isLate || isDeferred || (next !== undefined && runtime.lateReplies.isBehindLateReply(next));
     for (let parts = 0; next !== undefined && parts < MAX_MOVES; parts++) {
       const { lane } = next;
       const group = next.isUnordered
         ? [next]
-        : this.#atomicGroup(actor.pending.filter((each) => each.lane === lane));
+        : this.#findAtomicGroup(actor.pending.filter((each) => each.lane === lane));
       // After NOSCRIPT, a client may send SCRIPT LOAD. Later schedules find the script cached and skip that command, so
       // restart the search.
-      if (step.continuation === 'script' && next.name === 'script') stage.hasLearned = true;
+      if (step.continuation === 'script' && next.name === 'script') runtime.hasLearned = true;
       step.operations = step.continuation === 'transaction' ? [...step.operations, ...group] : group;
       step.continuation = undefined;
-      stage.active = actor;
-      actor.withdraw(group);
+      runtime.activeActor = actor;
+      actor.removePending(group);
       for (const operation of group) operation.run(step);
       await this.#sandbox.quiescence.settle(this.actors, step.footprint.writes.has(STEPS_RESOURCE));
-      next = step.continuation === undefined ? undefined : actor.ready.find((each) => each.lane === lane);
+      next =
+        step.continuation === undefined
+          ? undefined
+          : actor.readyOperations.find((each) => each.lane === lane);
     }
     step.wasBlocked ||= step.reply === undefined;
     return step.footprint;
   }
 
   /** Returns the operations at the head of a connection's queue that run as one atomic step, such as MULTI to EXEC. */
-  #atomicGroup(queue: readonly Operation[]): readonly Operation[] {
+  #findAtomicGroup(queue: readonly Operation[]): readonly Operation[] {
     // With `sharesClient`, all of a caller's queued commands are written to the socket together, so they form one step.
-    if (this.#sandbox.host.isPooled(queue[0]?.lane)) return queue;
+    if (this.#sandbox.host.isSharedConnection(queue[0]?.lane)) return queue;
     const size =
       queue[0]?.name === 'multi'
         ? queue.findIndex(({ name }) => name === 'exec' || name === 'discard') + 1
@@ -321,21 +340,21 @@ export class Execution {
     return queue.slice(0, Math.max(1, size));
   }
 
-  async #wait(ms: number): Promise<void> {
-    const writes = this.#writes;
-    this.#idlePolls =
-      this.#hasSteppedSinceWait && writes === this.#writesAtLastWait ? this.#idlePolls + 1 : 0;
-    this.#writesAtLastWait = writes;
+  async #advanceTime(ms: number): Promise<void> {
+    const writes = this.#writeCount;
+    this.#idlePollCount =
+      this.#hasSteppedSinceWait && writes === this.#writeCountAtLastWait ? this.#idlePollCount + 1 : 0;
+    this.#writeCountAtLastWait = writes;
     this.#hasSteppedSinceWait = false;
-    this.hasWaitedBetweenCalls ||= this.running.length === 0;
+    this.hasWaitedBetweenCalls ||= this.runningActors.length === 0;
     this.events.push({ kind: 'wait', ms });
-    await this.#sandbox.passTime(this.nowMs + ms);
-    this.instants.push(this.nowMs);
+    await this.#sandbox.advanceTime(this.nowMs + ms);
+    this.clockTimesMs.push(this.nowMs);
   }
 
-  async #crash(caller: number): Promise<void> {
+  async #crashCaller(caller: number): Promise<void> {
     this.events.push({ kind: 'crash', caller });
-    for (const actor of this.#options.isOneProcess ? this.actors : [this.#actor(caller)]) {
+    for (const actor of this.#options.isOneProcess ? this.actors : [this.#actorAt(caller)]) {
       actor.hasCrashed = true;
       await releaseResources(this.#sandbox, actor);
     }
@@ -343,15 +362,15 @@ export class Execution {
 
   #detectSpinning(move: Move, writesBefore: number): void {
     const step = this.#lastStep;
-    if (move.kind !== 'step' || step === undefined || this.#writes !== writesBefore) {
-      this.#repeats.clear();
-      this.#spinning = undefined;
+    if (move.kind !== 'step' || step === undefined || this.#writeCount !== writesBefore) {
+      this.#runCountByOperation.clear();
+      this.#spinningActor = undefined;
       return;
     }
     const name = `${move.caller} ${step.operations[0]?.describe()}`;
-    const count = (this.#repeats.get(name) ?? 0) + 1;
-    this.#repeats.set(name, count);
-    if (count > MAX_IDLE_POLLS) this.#spinning = step.actor;
+    const count = (this.#runCountByOperation.get(name) ?? 0) + 1;
+    this.#runCountByOperation.set(name, count);
+    if (count > MAX_IDLE_POLLS) this.#spinningActor = step.actor;
   }
 
   #settle(): Promise<void> {
@@ -362,17 +381,17 @@ export class Execution {
   async #awaitBlockedCallers(): Promise<void> {
     const { quiescence } = this.#sandbox;
     for (;;) {
-      const silent = this.actors.find((actor) => quiescence.isSilent(actor));
+      const silent = this.actors.find((actor) => quiescence.isWaitingExternally(actor));
       if (silent === undefined) return;
       if (!quiescence.canBeBlocked([silent], this.actors))
-        throw this.#sandbox.describeHang(`Caller ${callerLetter(silent.index)}`, silent);
+        throw this.#sandbox.createHangError(`Caller ${callerLetter(silent.index)}`, silent);
       if (this.possibleMoves(() => true).length > 0) return;
       if (!(await quiescence.awaitProgress(this.actors, DEADLOCK_WAIT_MS))) return;
       await this.#settle();
     }
   }
 
-  #actor(index: number): Actor {
+  #actorAt(index: number): Actor {
     return this.actors[index] as Actor;
   }
 }

@@ -13,16 +13,16 @@ import type { OperationFault } from '../runtime/actor.ts';
  */
 export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline';
 
-export const FAULTS: readonly Fault[] = ['crash', 'expiry', 'lost reply', 'lag', 'split pipeline'];
+export const FAULT_KINDS: readonly Fault[] = ['crash', 'expiry', 'lost reply', 'lag', 'split pipeline'];
 
 export type Move =
   /** A caller runs up to its first operation, after `afterMs` have passed. */
   | { readonly kind: 'start'; readonly caller: number; readonly afterMs?: number }
-  /** A caller's next operation runs. `choice` is the index among its operations that are ready. */
+  /** A caller's next operation runs. `operationIndex` is the index among its operations that are ready. */
   | {
       readonly kind: 'step';
       readonly caller: number;
-      readonly choice: number;
+      readonly operationIndex: number;
       readonly fault?: OperationFault | undefined;
       /** Whether the reply is held back. Delivering it is another step of the same caller. */
       readonly isLate?: boolean;
@@ -37,7 +37,7 @@ export type Move =
 /** Returns a string key that identifies a move. */
 export function moveId(move: Move): string {
   if (move.kind === 'step')
-    return `${move.caller}.${move.choice}${move.fault ?? ''}${move.isLate ? ' late' : ''}`;
+    return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isLate ? ' late' : ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
   if (move.kind === 'wait') return move.isLatency ? 'latency' : 'wait';
   return move.kind === 'start' ? `start ${move.caller}+${move.afterMs ?? 0}` : `crash ${move.caller}`;
@@ -54,7 +54,7 @@ export function isFault(move: Move): boolean {
 }
 
 /** Returns the caller that a move starts or advances, if any. */
-export function runner(move: Move | undefined): number | undefined {
+export function callerOfMove(move: Move | undefined): number | undefined {
   return move?.kind === 'start' || move?.kind === 'step' ? move.caller : undefined;
 }
 
@@ -62,10 +62,10 @@ export function runner(move: Move | undefined): number | undefined {
  * Picks the default move, avoiding a context switch if possible. In order of preference, it continues the caller that
  * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
-export function defaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
+export function pickDefaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
   const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined && !move.isLate);
   return (
-    steps.find((move) => runner(move) === last) ??
+    steps.find((move) => callerOfMove(move) === last) ??
     steps[0] ??
     moves.find((move) => move.kind === 'step' && move.isLate) ??
     moves.find(({ kind }) => kind === 'wait') ??

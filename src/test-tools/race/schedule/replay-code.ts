@@ -15,33 +15,35 @@ import { toText } from '../../../base/bytes.ts';
 import { callerIndex, callerLetter } from '../runtime/actor.ts';
 import type { Move } from './move.ts';
 
-export type Token = Exclude<Move, { kind: 'expiry' }> | { readonly kind: 'expiry'; readonly key: string };
+export type ReplayMove =
+  | Exclude<Move, { kind: 'expiry' }>
+  | { readonly kind: 'expiry'; readonly key: string };
 
 export interface ReplayCode {
-  readonly tokens: readonly Token[];
+  readonly moves: readonly ReplayMove[];
   /** Whether callers that don't appear in the replay code are left out. */
-  readonly omitsOthers: boolean;
+  readonly omitsOtherCallers: boolean;
   readonly hasConnectSteps: boolean;
   /** The time at which the clock starts, if the schedule depends on it. */
   readonly startMs: number | undefined;
 }
 
-const MARKS = { 'lost reply': '?', lag: '~' } as const;
+const SUFFIX_BY_FAULT = { 'lost reply': '?', lag: '~' } as const;
 /** Matches a suffix that consists of at least ten repetitions of one pattern. */
-const REPETITION = /(.{1,40}?)\1{9,}$/;
-const TOKEN =
+const REPEATED_SUFFIX_PATTERN = /(.{1,40}?)\1{9,}$/;
+const MOVE_PATTERN =
   /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^]?)|\+(?<ms>\d+(?:\.\d+)?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
-const PREFIX = /^(?:@(?<start>\d+))?(?<connects>\*)?/;
+const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?/;
 
-export function formatCode(
+export function formatReplayCode(
   moves: readonly Move[],
   { omitsOthers = false, isEndless = false, hasConnectSteps = false } = {},
 ): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
   // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
   // keep running after the replay code ends.
-  return `${hasConnectSteps ? '*' : ''}${isEndless ? code.replace(REPETITION, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+  return `${hasConnectSteps ? '*' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 
 function formatMove(move: Move, next: Move | undefined): string {
@@ -51,7 +53,7 @@ function formatMove(move: Move, next: Move | undefined): string {
       return `${move.afterMs ? `+${move.afterMs}` : ''}${isImplied ? '' : `${callerLetter(move.caller)}0`}`;
     }
     case 'step':
-      return `${callerLetter(move.caller)}${move.choice > 0 ? move.choice + 1 : ''}${move.fault ? MARKS[move.fault] : ''}${move.isLate ? '^' : ''}`;
+      return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isLate ? '^' : ''}`;
     case 'crash':
       return `${callerLetter(move.caller)}!`;
     case 'wait':
@@ -66,38 +68,38 @@ function formatMove(move: Move, next: Move | undefined): string {
 }
 
 /** @throws TypeError that quotes the invalid part of the replay code */
-export function parseCode(code: string): ReplayCode {
-  const tokens: Token[] = [];
-  let omitsOthers = false;
-  const prefix = PREFIX.exec(code);
+export function parseReplayCode(code: string): ReplayCode {
+  const moves: ReplayMove[] = [];
+  let omitsOtherCallers = false;
+  const prefix = PREFIX_PATTERN.exec(code);
   const { start, connects } = prefix?.groups ?? {};
-  for (TOKEN.lastIndex = prefix?.[0].length ?? 0; TOKEN.lastIndex < code.length; ) {
-    const at = TOKEN.lastIndex;
-    const groups = TOKEN.exec(code)?.groups;
+  for (MOVE_PATTERN.lastIndex = prefix?.[0].length ?? 0; MOVE_PATTERN.lastIndex < code.length; ) {
+    const at = MOVE_PATTERN.lastIndex;
+    const groups = MOVE_PATTERN.exec(code)?.groups;
     if (groups === undefined)
       throw new TypeError(
         `A replay code must have one letter for each step of a caller, as in 'abba', but this one contains ${JSON.stringify(code.slice(at))}`,
       );
-    omitsOthers = groups.stop !== undefined;
-    const token = parseToken(groups);
-    if (token !== undefined) tokens.push(token);
+    omitsOtherCallers = groups.stop !== undefined;
+    const token = parseMove(groups);
+    if (token !== undefined) moves.push(token);
   }
   return {
-    tokens,
-    omitsOthers,
+    moves,
+    omitsOtherCallers,
     hasConnectSteps: connects !== undefined,
     startMs: start ? Number(start) : undefined,
   };
 }
 
-function parseToken({
+function parseMove({
   letter,
   line,
   mark,
   ms,
   quoted,
   key = quoted,
-}: Record<string, string | undefined>): Token | undefined {
+}: Record<string, string | undefined>): ReplayMove | undefined {
   if (ms !== undefined) return { kind: 'wait', ms: Number(ms) };
   if (key !== undefined) return { kind: 'expiry', key };
   if (letter === undefined) return undefined;
@@ -105,5 +107,5 @@ function parseToken({
   if (mark === '!') return { kind: 'crash', caller };
   if (line === '0') return { kind: 'start', caller };
   const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
-  return { kind: 'step', caller, choice: line ? Number(line) - 1 : 0, fault, isLate: mark === '^' };
+  return { kind: 'step', caller, operationIndex: line ? Number(line) - 1 : 0, fault, isLate: mark === '^' };
 }

@@ -3,7 +3,7 @@
  * environment.
  */
 import { syncBuiltinESMExports } from 'node:module';
-import { nextTurn } from '../../../base/event-loop.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import { Patches } from '../../intercept/base/patches.ts';
 import type { CommandRouter } from '../../intercept/base/router.ts';
@@ -18,12 +18,12 @@ import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome } from '../runtime/actor.ts';
-import { Stage } from '../runtime/current-caller.ts';
+import { RaceRuntime } from '../runtime/current-caller.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RealIo } from '../runtime/real-io.ts';
-import { StepInstruments } from '../step/instrument.ts';
-import { Timing } from './timing.ts';
+import { StepInstrumenter } from '../step/instrument.ts';
+import { TimerPolicy } from './timing.ts';
 
 /** How long clients get to reconnect to their own server at the end. */
 const MAX_RECONNECT_MS = 1_000;
@@ -40,42 +40,42 @@ interface SandboxOptions extends HostOptions {
 }
 
 export class Sandbox {
-  readonly stage: Stage;
+  readonly runtime: RaceRuntime;
   readonly world: World;
-  readonly timing: Timing;
+  readonly timerPolicy: TimerPolicy;
   readonly host: RedisHost;
   readonly io: RealIo;
   readonly quiescence: Quiescence;
-  readonly steps: StepInstruments;
+  readonly stepInstrumenter: StepInstrumenter;
   readonly databases: Databases;
-  readonly #drivers: LibraryHooks<QueryRouter>;
-  readonly #queries: QueryRouter;
+  readonly #driverHooks: LibraryHooks<QueryRouter>;
+  readonly #queryRouter: QueryRouter;
   readonly #directories: readonly string[];
   #watchesNodeSqlite = false;
   readonly #patches = new Patches();
   readonly #clients: SharedClients;
-  readonly #hooks: LibraryHooks<CommandRouter>;
+  readonly #clientHooks: LibraryHooks<CommandRouter>;
 
   /** Patches the process's globals. Call `close` to restore them. */
   static async open(options: SandboxOptions): Promise<Sandbox> {
     // A client that was just created opens its socket in the next turn of the event loop. Wait for that turn, so that
     // the globals aren't patched while the client is halfway through connecting.
-    await new Promise<void>((resolve) => nextTurn(() => resolve()));
+    await new Promise<void>((resolve) => realSetImmediate(() => resolve()));
     const sandbox = new Sandbox(options);
-    await sandbox.#drivers.hookEsModules(options.directories);
+    await sandbox.#driverHooks.hookEsModules(options.directories);
     sandbox.#patchGlobals(options);
     return sandbox;
   }
 
   private constructor(options: SandboxOptions) {
-    const [stage, patches] = [new Stage(options.nowMs), this.#patches];
-    this.stage = stage;
+    const [stage, patches] = [new RaceRuntime(options.nowMs), this.#patches];
+    this.runtime = stage;
     this.world = createWorld(stage);
-    this.timing = new Timing(stage);
+    this.timerPolicy = new TimerPolicy(stage);
     this.host = new RedisHost(stage, options);
     this.#clients = new SharedClients(this.host);
-    this.#hooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
-    this.steps = new StepInstruments(stage, patches);
+    this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
+    this.stepInstrumenter = new StepInstrumenter(stage, patches);
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);
     this.io = new RealIo(stage, patches, (socket) => this.host.hasDiverted(socket));
@@ -84,59 +84,59 @@ export class Sandbox {
       compares: options.comparesRows,
     });
     this.io.driverEndpoints = this.databases.endpoints;
-    this.#queries = new QueryScheduler(stage, this.databases, this.io);
-    this.#drivers = new LibraryHooks(DATABASE_DRIVERS, this.#queries, patches);
+    this.#queryRouter = new QueryScheduler(stage, this.databases, this.io);
+    this.#driverHooks = new LibraryHooks(DATABASE_DRIVERS, this.#queryRouter, patches);
     this.#directories = options.directories;
-    this.quiescence = new Quiescence(stage, this.io, () => this.databases.countBlocked());
+    this.quiescence = new Quiescence(stage, this.io, () => this.databases.countBlockedQueries());
   }
 
   #patchGlobals(options: SandboxOptions): void {
-    const [stage, patches] = [this.stage, this.#patches];
+    const [stage, patches] = [this.runtime, this.#patches];
     patchTime(stage, this.world, patches);
     patchRandom(this.world, patches);
     patchRealWorld(stage, this.world, patches);
     patchUpstash(this.host, options.environment, patches);
-    this.host.willConnect = () => this.hookClients();
+    this.host.onBeforeConnect = () => this.hookClients();
     syncBuiltinESMExports();
   }
 
   /** Hooks the client libraries and database drivers that have been loaded since the last call. */
   hookClients(): void {
-    this.#hooks.hookLoaded();
+    this.#clientHooks.hookLoaded();
     // A driver that an application loads on first use may already have run a query.
-    if (this.#drivers.hookLoaded()) this.stage.hasLearned = true;
-    if (this.#watchesNodeSqlite || !watchNodeSqlite(this.#queries, this.#patches)) return;
+    if (this.#driverHooks.hookLoaded()) this.runtime.hasLearned = true;
+    if (this.#watchesNodeSqlite || !watchNodeSqlite(this.#queryRouter, this.#patches)) return;
     this.#watchesNodeSqlite = true;
-    this.stage.hasLearned = true;
+    this.runtime.hasLearned = true;
   }
 
   /** The database drivers that are installed or loaded, but whose queries can't be intercepted. */
   get unhookedDrivers(): readonly string[] {
-    return [...new Set([...this.databases.unhooked, ...findUnhookableDrivers(this.#directories)])];
+    return [...new Set([...this.databases.unhookedDrivers, ...findUnhookableDrivers(this.#directories)])];
   }
 
   /** If the callers have used a real socket, tries what may bring it under control, and asks for a restart. */
-  controlEscapedRequests(): void {
-    const { io, steps, stage } = this;
-    if (io.uncontrolled.length === 0) return;
+  interceptEscapedRequests(): void {
+    const { io, stepInstrumenter, runtime } = this;
+    if (io.uncontrolledIo.length === 0) return;
     this.hookClients();
-    if (stage.hasLearned || !steps.hasTargets || steps.followsBuilders) return;
-    steps.followsBuilders = true;
-    stage.hasLearned = true;
+    if (runtime.hasLearned || !stepInstrumenter.hasTargets || stepInstrumenter.instrumentsBuilders) return;
+    stepInstrumenter.instrumentsBuilders = true;
+    runtime.hasLearned = true;
   }
 
   start(actor: Actor, work: () => unknown): void {
-    const { stage } = this;
+    const { runtime } = this;
     const end = (ending: CallOutcome) => {
-      actor.ending = ending;
-      actor.endedAtMs = stage.clock.elapsedMs;
-      actor.activity++;
-      stage.noteActivity();
+      actor.callOutcome = ending;
+      actor.endedAtMs = runtime.clock.elapsedMs;
+      actor.activityCount++;
+      runtime.recordActivity();
     };
     actor.hasStarted = true;
-    actor.startedAtMs = stage.clock.elapsedMs;
-    stage.active = actor;
-    stage
+    actor.startedAtMs = runtime.clock.elapsedMs;
+    runtime.activeActor = actor;
+    runtime
       .run({ actor }, async () => work())
       .then(
         (value) => end({ kind: 'returned', value }),
@@ -153,35 +153,35 @@ export class Sandbox {
     this.start(actor, work);
     for (let sleeps = 0; sleeps < MAX_HOOK_SLEEPS; sleeps++) {
       await this.quiescence.settle([actor]);
-      const wakesAtMs = this.stage.clock.wakesAtMs(actor);
-      if (actor.ending !== undefined || !Number.isFinite(wakesAtMs)) break;
-      await this.passTime(wakesAtMs);
+      const wakesAtMs = this.runtime.clock.wakesAtMs(actor);
+      if (actor.callOutcome !== undefined || !Number.isFinite(wakesAtMs)) break;
+      await this.advanceTime(wakesAtMs);
     }
     actor.isRetired = true;
-    if (actor.ending === undefined) throw this.describeHang(name, actor);
-    return actor.ending;
+    if (actor.callOutcome === undefined) throw this.createHangError(name, actor);
+    return actor.callOutcome;
   }
 
   /** Moves the clock, and fires the timers (of `owners`, if given) and Redis timeouts that become due. */
-  async passTime(untilMs: number, owners?: readonly Actor[]): Promise<void> {
-    const { stage } = this;
-    const takeDue = () => stage.clock.takeDue(untilMs, owners);
+  async advanceTime(untilMs: number, owners?: readonly Actor[]): Promise<void> {
+    const { runtime } = this;
+    const takeDue = () => runtime.clock.takeDueTimer(untilMs, owners);
     for (let timer = takeDue(); timer !== undefined; timer = takeDue()) {
-      if (!timer.owner.isRetired) stage.active = timer.owner;
-      timer.owner.activity++;
+      if (!timer.owner.isRetired) runtime.activeActor = timer.owner;
+      timer.owner.activityCount++;
       timer.callback();
-      if (timer.isReferenced) await stage.turn();
+      if (timer.isReferenced) await runtime.nextEventLoopTurn();
     }
-    stage.clock.elapsedMs = untilMs;
+    runtime.clock.elapsedMs = untilMs;
     this.host.timeOutBlockedCommands();
   }
 
-  describeHang(name: string, actor: Actor): Error {
+  createHangError(name: string, actor: Actor): Error {
     const waited = `${name} has waited ${MAX_WAIT_MS / 1000} s`;
-    const [call] = actor.calls;
+    const [call] = actor.openCalls;
     if (call !== undefined)
       return new Error(`${waited} for ${call.operations[0]?.describe()}, which never finished`);
-    const sockets = this.io.uncontrolled.join(', ');
+    const sockets = this.io.uncontrolledIo.join(', ');
     const hint =
       sockets === ''
         ? ''
@@ -195,19 +195,19 @@ export class Sandbox {
     try {
       await this.databases.close();
     } finally {
-      await this.#giveBack();
+      await this.#restoreGlobalsAndClients();
     }
   }
 
-  async #giveBack(): Promise<void> {
+  async #restoreGlobalsAndClients(): Promise<void> {
     this.#patches.undo();
     syncBuiltinESMExports();
-    this.stage.close();
-    const reconnecting = this.#clients.giveBack();
+    this.runtime.close();
+    const reconnecting = this.#clients.restoreClients();
     this.host.close();
     const isDone = () => reconnecting.every((client) => client.isReady() || client.isClosed());
     for (let waitedMs = 0; waitedMs < MAX_RECONNECT_MS && !isDone(); waitedMs++)
-      await this.stage.waitBriefly();
+      await this.runtime.waitBriefly();
     await this.host.server.engine.close();
   }
 }

@@ -15,29 +15,29 @@ import type { Move } from './move.ts';
  * affect each other. If they are `separate`, only those of one caller may. `ignored` assumes neither, and so can find
  * races but not rule them out.
  */
-export type Memory = 'shared' | 'separate' | 'ignored';
+export type MemoryModel = 'shared' | 'separate' | 'ignored';
 
 export type StepMove = Extract<Move, { kind: 'step' }>;
 
 export class StepChoices {
   readonly #actors: readonly Actor[];
   readonly #replies: LateReplies;
-  readonly #memory: Memory;
+  readonly #memoryModel: MemoryModel;
   /** The operations of the current series of late steps. */
-  #series: (Access | undefined)[] = [];
+  #lateStepAccesses: (Access | undefined)[] = [];
 
-  constructor(actors: readonly Actor[], replies: LateReplies, memory: Memory) {
+  constructor(actors: readonly Actor[], replies: LateReplies, memory: MemoryModel) {
     this.#actors = actors;
     this.#replies = replies;
-    this.#memory = memory;
+    this.#memoryModel = memory;
   }
 
   /** Returns the steps without a fault. */
-  of(actor: Actor): readonly StepMove[] {
-    return actor.ready.flatMap((operation, choice): StepMove[] => {
-      const step = { kind: 'step', caller: actor.index, choice } as const;
+  listSteps(actor: Actor): readonly StepMove[] {
+    return actor.readyOperations.flatMap((operation, operationIndex): StepMove[] => {
+      const step = { kind: 'step', caller: actor.index, operationIndex } as const;
       return [
-        ...(this.#replies.isBehind(operation) ? [] : [step]),
+        ...(this.#replies.isBehindLateReply(operation) ? [] : [step]),
         ...(this.#mayBeLate(actor, operation) ? [{ ...step, isLate: true }] : []),
       ];
     });
@@ -46,34 +46,36 @@ export class StepChoices {
   /** Call this before each move. */
   observe(move: Move): void {
     const access = move.kind === 'step' && move.isLate ? this.#operationOf(move).access() : undefined;
-    const isOnServer = access !== undefined && access.store !== 'memory' && this.#memory === 'shared';
-    this.#series = isOnServer ? [...this.#series, access] : [];
+    const isOnServer = access !== undefined && access.store !== 'memory' && this.#memoryModel === 'shared';
+    this.#lateStepAccesses = isOnServer ? [...this.#lateStepAccesses, access] : [];
   }
 
   /** Returns those of `steps` that continue or end a series of late steps. Empty if there is no such series. */
-  continueSeries(steps: readonly StepMove[]): readonly StepMove[] {
-    if (this.#series.length === 0) return [];
+  continueLateSeries(steps: readonly StepMove[]): readonly StepMove[] {
+    if (this.#lateStepAccesses.length === 0) return [];
     return steps.filter(
       (move) =>
-        move.isLate || this.#series.some((late) => mayConflict(late, this.#operationOf(move).access())),
+        move.isLate ||
+        this.#lateStepAccesses.some((late) => mayConflict(late, this.#operationOf(move).access())),
     );
   }
 
-  #operationOf({ caller, choice }: StepMove): Operation {
-    return this.#actors[caller]?.ready[choice] as Operation;
+  #operationOf({ caller, operationIndex }: StepMove): Operation {
+    return this.#actors[caller]?.readyOperations[operationIndex] as Operation;
   }
 
   #mayBeLate(actor: Actor, operation: Operation): boolean {
-    const access = this.#memory === 'ignored' ? undefined : operation.access();
+    const access = this.#memoryModel === 'ignored' ? undefined : operation.access();
     if (access === undefined) return false;
     const isElsewhere = (other: Operation) => connectionOf(other) !== connectionOf(operation);
     // Without shared memory, a reply can only be overtaken by that of a request which the caller has sent with it.
-    if (this.#memory === 'separate')
+    if (this.#memoryModel === 'separate')
       return (
-        this.#replies.isBehind(operation) ||
-        (!isListening(operation) && actor.pending.some((other) => isElsewhere(other) && !isListening(other)))
+        this.#replies.isBehindLateReply(operation) ||
+        (!isBlockingOrSubscribe(operation) &&
+          actor.pending.some((other) => isElsewhere(other) && !isBlockingOrSubscribe(other)))
       );
-    const isBusy = actor.pending.some(isElsewhere) || actor.blocked.size + actor.calls.size > 0;
+    const isBusy = actor.pending.some(isElsewhere) || actor.blockedSteps.size + actor.openCalls.size > 0;
     const others = this.#actors.filter((each) => each !== actor && !each.hasCrashed);
     if (access.store === 'memory') return isBusy || others.some((each) => !each.isFinished);
     // The operations behind this one count too, because they can't run before it.
@@ -86,6 +88,6 @@ export class StepChoices {
 }
 
 /** Whether an operation is a blocking Redis command or a subscription. */
-function isListening(operation: Operation): boolean {
+function isBlockingOrSubscribe(operation: Operation): boolean {
   return operation.kind === 'command' && operation.access()?.store === 'memory';
 }

@@ -1,50 +1,59 @@
 /** Records which callers use which resources, over all schedules. */
-import { ALL_KEYS } from '../redis/server.ts';
+import { ALL_KEYS_RESOURCE } from '../redis/server.ts';
 import type { Footprint } from '../runtime/actor.ts';
 
-interface Users {
+interface ResourceUsers {
   readonly all: Set<number>;
   readonly writers: Set<number>;
   /** The callers that sent a write command for the resource, even if that command changed nothing. */
-  readonly intending: Set<number>;
+  readonly potentialWriters: Set<number>;
 }
 
 export class Contention {
-  readonly #users = new Map<string, Users>();
+  readonly #usersByResource = new Map<string, ResourceUsers>();
 
   get isEmpty(): boolean {
-    return this.#users.size === 0;
+    return this.#usersByResource.size === 0;
   }
 
   record(caller: number, { reads, writes, intents }: Footprint): void {
     for (const name of [...reads, ...writes, ...intents]) {
-      const users = this.#users.get(name) ?? { all: new Set(), writers: new Set(), intending: new Set() };
-      this.#users.set(name, users);
+      const users = this.#usersByResource.get(name) ?? {
+        all: new Set(),
+        writers: new Set(),
+        potentialWriters: new Set(),
+      };
+      this.#usersByResource.set(name, users);
       users.all.add(caller);
       if (writes.has(name)) users.writers.add(caller);
-      if (intents.has(name)) users.intending.add(caller);
+      if (intents.has(name)) users.potentialWriters.add(caller);
     }
   }
 
   /** Whether no other caller has been seen to conflict with this step. */
-  isPrivate(caller: number, { reads, writes, isGlobal }: Footprint): boolean {
-    if (isGlobal || this.#users.has(ALL_KEYS)) return false;
+  isUncontended(caller: number, { reads, writes, isGlobal }: Footprint): boolean {
+    if (isGlobal || this.#usersByResource.has(ALL_KEYS_RESOURCE)) return false;
     const isOnlyOne = (callers: ReadonlySet<number> | undefined) =>
       [...(callers ?? [])].every((each) => each === caller);
     return (
-      [...reads].every((name) => isOnlyOne(this.#users.get(name)?.writers)) &&
-      [...writes].every((name) => isOnlyOne(this.#users.get(name)?.all))
+      [...reads].every((name) => isOnlyOne(this.#usersByResource.get(name)?.writers)) &&
+      [...writes].every((name) => isOnlyOne(this.#usersByResource.get(name)?.all))
     );
   }
 
   /** The resources that one caller may write and another one uses. */
-  get contested(): readonly string[] {
-    return [...this.#users]
-      .filter(([name, { all, intending }]) => name === ALL_KEYS || (intending.size > 0 && all.size > 1))
+  get contendedResources(): readonly string[] {
+    return [...this.#usersByResource]
+      .filter(
+        ([name, { all, potentialWriters }]) =>
+          name === ALL_KEYS_RESOURCE || (potentialWriters.size > 0 && all.size > 1),
+      )
       .map(([name]) => name.replace(/^0 /, ''));
   }
 
-  usedBy(caller: number): readonly string[] {
-    return [...this.#users].filter(([, { all }]) => all.has(caller)).map(([name]) => name.replace(/^0 /, ''));
+  resourcesUsedBy(caller: number): readonly string[] {
+    return [...this.#usersByResource]
+      .filter(([, { all }]) => all.has(caller))
+      .map(([name]) => name.replace(/^0 /, ''));
   }
 }

@@ -16,7 +16,8 @@
 import { type Match, SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
-import { defaultMove, isFault, isLatency, type Move, moveId, runner } from '../schedule/move.ts';
+import { callerOfMove, isFault, isLatency, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
+import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
 import type { Run, Runner, Scope, Strategy } from './runner.ts';
 import { HistoryTable, StateKey } from './state-key.ts';
 
@@ -26,21 +27,17 @@ const MAX_PERMUTED_CALLERS = 4;
 const MIN_SERIAL_RUNS = 30;
 const MAX_SERIAL_RUNS = 2_000;
 /** The fraction of the budget after which a race is reported although serial schedules remain. */
-const SERIAL_SHARE = 0.7;
+const SERIAL_BUDGET_FRACTION = 0.7;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
-interface State {
-  readonly moves: readonly Move[];
-  readonly running: readonly number[];
-  /** Whether the last move has kept its caller waiting, and so has already paid for a context switch. */
-  readonly isAfterLateStep: boolean;
+interface State extends SchedulingPoint {
   readonly edges: Map<string, Edge>;
   readonly incoming: Edge[];
   /**
-   * The search contexts (last caller, and `isMirror`) for which this state's moves have already been queued. A state
+   * The search contexts (last caller, and `isSymmetricDuplicate`) for which this state's moves have already been queued. A state
    * can be expanded more than once, because a move's cost depends on which caller ran last.
    */
-  readonly expanded: Set<string>;
+  readonly expandedContexts: Set<string>;
 }
 
 interface Edge {
@@ -52,7 +49,7 @@ interface Edge {
    * A description of the caller's next action after this move. If swapping two steps changes this description, the
    * callers share state that is missing from the footprint (the record of what a step reads and writes).
    */
-  readonly reaction: string;
+  readonly nextAction: string;
 }
 
 /** A schedule prefix that ends with `move`. */
@@ -61,10 +58,10 @@ interface Branch {
   readonly from: State;
   readonly move: Move;
   /** The caller that ran most recently in this schedule prefix, counting `move` itself. */
-  readonly last: number | undefined;
+  readonly lastCaller: number | undefined;
   readonly preemptions: number;
   /** Whether the branch starts identical callers out of order, and so mirrors another branch. */
-  readonly isMirror: boolean;
+  readonly isSymmetricDuplicate: boolean;
 }
 
 export interface SearchOptions {
@@ -73,11 +70,11 @@ export interface SearchOptions {
   /** Whether arguments and results are the same whenever a schedule is repeated. */
   readonly hasStableValues: boolean;
   /** If set, only serial schedules are explored, and their outcomes are added to these. */
-  readonly extendsSerial?: SerialOutcomes;
+  readonly serialOutcomesToExtend?: SerialOutcomes;
 }
 
 /** Thrown when replaying a schedule prefix leads to a different state than it did before. */
-export class Divergence extends Error {
+export class DivergenceError extends Error {
   readonly run: Run;
 
   constructor(run: Run) {
@@ -87,25 +84,25 @@ export class Divergence extends Error {
 }
 
 export class ContextBoundedSearch {
-  readonly serial: SerialOutcomes;
+  readonly serialOutcomes: SerialOutcomes;
   /** The number of schedules with a preemption that have run. */
-  interleavings = 0;
+  interleavingCount = 0;
   readonly #runner: Runner;
   readonly #scope: Scope;
   readonly #options: SearchOptions;
-  readonly #permutesTwins: boolean;
+  readonly #permutesIdenticalCallers: boolean;
   readonly #histories = new HistoryTable();
   readonly #states = new Map<string, State>();
   /** The branches to explore, by their number of preemptions. */
-  readonly #queues: Branch[][] = [];
+  readonly #branchesByPreemptions: Branch[][] = [];
   /** The number of branches that have been explored, by their number of preemptions. */
-  readonly #explored: number[] = [];
+  readonly #exploredCountByPreemptions: number[] = [];
   /** Branches that are redundant unless a later schedule reveals a conflict. */
-  #deferred: Branch[] = [];
+  #deferredBranches: Branch[] = [];
   /** Whether a caller has had several operations that could run. */
   #canReorder = false;
   /** Serial runs in which calls overlapped a timer. They are checked once all other serial outcomes are known. */
-  readonly #overlapping: Run[] = [];
+  readonly #timerOverlapRuns: Run[] = [];
   #serialSearch: ContextBoundedSearch | undefined;
 
   constructor(runner: Runner, scope: Scope, options: SearchOptions) {
@@ -114,13 +111,14 @@ export class ContextBoundedSearch {
     this.#options = { ...options, reduces: options.reduces && scope.memory !== 'shared' };
     // Identical callers have different random seeds. If they use random numbers, the default check can't treat their
     // results as interchangeable, so the serial schedules must run them in every order.
-    this.#permutesTwins =
+    this.#permutesIdenticalCallers =
       scope.callers.length <= MAX_PERMUTED_CALLERS ||
-      (runner.usesDefaultCheck && runner.sandbox.stage.hasDrawnRandom);
-    const groupOf = (caller: number) => (this.#permutesTwins ? caller : runner.scenario.twins[caller]);
+      (runner.usesDefaultCheck && runner.sandbox.runtime.hasUsedRandom);
+    const groupOf = (caller: number) =>
+      this.#permutesIdenticalCallers ? caller : runner.scenario.firstIdenticalCallers[caller];
     const groups = [...new Set(scope.callers.map(groupOf))];
-    this.serial =
-      options.extendsSerial ??
+    this.serialOutcomes =
+      options.serialOutcomesToExtend ??
       new SerialOutcomes(
         groups.map((group) => scope.callers.filter((caller) => groupOf(caller) === group)),
         runner.scenario.isCacheKey,
@@ -130,9 +128,9 @@ export class ContextBoundedSearch {
   /**
    * The preemption bound reached so far: -1 if the serial schedules aren't finished, and Infinity if all schedules are.
    */
-  get bound(): number {
+  get preemptionBound(): number {
     if (this.#states.size === 0) return -1;
-    const next = this.#queues.findIndex((queue) => queue?.length > 0);
+    const next = this.#branchesByPreemptions.findIndex((queue) => queue?.length > 0);
     return next < 0 ? UNLIMITED : next - 1;
   }
 
@@ -140,9 +138,11 @@ export class ContextBoundedSearch {
    * Estimates the number of schedules that are left. The numbers for each bound form a bell curve, so while they still
    * grow, most schedules lie ahead.
    */
-  get estimate(): number {
-    const queued = this.#queues.reduce((sum, { length }) => sum + length, 0);
-    return queued * (1 + (queued / Math.max(1, this.#explored[this.bound] ?? 0)) ** 2);
+  get estimatedRemainingSchedules(): number {
+    const queued = this.#branchesByPreemptions.reduce((sum, { length }) => sum + length, 0);
+    return (
+      queued * (1 + (queued / Math.max(1, this.#exploredCountByPreemptions[this.preemptionBound] ?? 0)) ** 2)
+    );
   }
 
   /**
@@ -152,29 +152,30 @@ export class ContextBoundedSearch {
    */
   async explore(maxPreemptions: number, budgetShare: number, maxRuns = UNLIMITED): Promise<Run | undefined> {
     const { budget } = this.#runner;
-    const maxUsed = budget.used + maxRuns;
+    const maxUsed = budget.scheduleCount + maxRuns;
     if (this.#states.size === 0) {
-      const run = await this.#run(undefined);
+      const run = await this.#runBranch(undefined);
       if (run.problem !== undefined) return run;
       this.#expand(this.#states.values().next().value as State, undefined);
     }
-    while (this.bound < maxPreemptions) {
-      const queue = this.#queues[this.bound + 1] as Branch[];
+    while (this.preemptionBound < maxPreemptions) {
+      const queue = this.#branchesByPreemptions[this.preemptionBound + 1] as Branch[];
       const branch = queue[0] as Branch;
-      if (this.#isRedundant(branch)) this.#deferred.push(branch);
+      if (this.#isRedundant(branch)) this.#deferredBranches.push(branch);
       else {
         if (this.#findEdge(branch) === undefined) {
-          if (budget.isExhausted(budgetShare) || budget.used >= maxUsed) return undefined;
-          const run = await this.#run(branch);
+          if (budget.isExhausted(budgetShare) || budget.scheduleCount >= maxUsed) return undefined;
+          const run = await this.#runBranch(branch);
           if (run.problem !== undefined) return run;
         }
         this.#expand((branch.from.edges.get(moveId(branch.move)) as Edge).to, branch);
       }
       queue.shift();
-      this.#explored[branch.preemptions] = (this.#explored[branch.preemptions] ?? 0) + 1;
-      if (queue.length === 0) this.#reviveDeferred();
+      this.#exploredCountByPreemptions[branch.preemptions] =
+        (this.#exploredCountByPreemptions[branch.preemptions] ?? 0) + 1;
+      if (queue.length === 0) this.#requeueDeferredBranches();
     }
-    for (const run of this.#overlapping.splice(0)) {
+    for (const run of this.#timerOverlapRuns.splice(0)) {
       const checked = await this.check(run);
       if (checked.problem !== undefined) return checked;
     }
@@ -188,30 +189,35 @@ export class ContextBoundedSearch {
    */
   async check(run: Run): Promise<Run> {
     const { outcome, moves } = run;
-    const { serial } = this;
+    const { serialOutcomes: serial } = this;
     if (outcome === undefined) return run;
-    const { budget, sharesMemory, excused } = this.#runner;
+    const { budget, sharesMemory, excusedRun } = this.#runner;
     // One guess is enough to make the search incomplete, so don't spend runs on replacing a second one.
     const isSettled = (match?: Match) =>
-      match?.differences.length === 0 && (match.guesses.length === 0 || excused !== undefined);
+      match?.differences.length === 0 && (match.guesses.length === 0 || excusedRun !== undefined);
     let match = serial.match(outcome);
     if (isSettled(match)) return run;
     const reorderings = moves.filter(
-      (move) => move.kind === 'step' && (move.isLate || move.choice > 0),
+      (move) => move.kind === 'step' && (move.isLate || move.operationIndex > 0),
     ).length;
     const mayHaveMerged = this.#options.reduces && sharesMemory && this.#scope.callers.length > 2;
     const goal = this.#canReorder || mayHaveMerged ? UNLIMITED : reorderings;
     const search = (this.#serialSearch ??= this.#createSerialSearch());
-    const isUnfinished = () => goal > 0 && search.bound < goal;
+    const isUnfinished = () => goal > 0 && search.preemptionBound < goal;
     for (let runs = 0; runs < MAX_SERIAL_RUNS && isUnfinished(); runs++) {
-      if (runs >= MIN_SERIAL_RUNS && search.bound >= reorderings && budget.isExhausted(SERIAL_SHARE)) break;
+      if (
+        runs >= MIN_SERIAL_RUNS &&
+        search.preemptionBound >= reorderings &&
+        budget.isExhausted(SERIAL_BUDGET_FRACTION)
+      )
+        break;
       const failure = await search.explore(goal, UNLIMITED, 1);
       if (failure !== undefined) return failure;
       match = serial.match(outcome);
       if (isSettled(match)) return run;
     }
     if (match?.differences.length === 0) {
-      this.#runner.excused = { run, match, serial };
+      this.#runner.excusedRun = { run, match, serial };
       return run;
     }
     return { ...run, problem: { kind: 'not serializable', outcome, serial, isProven: !isUnfinished() } };
@@ -225,29 +231,33 @@ export class ContextBoundedSearch {
       {
         ...this.#options,
         reduces: this.#options.reduces && !this.#runner.sharesMemory,
-        extendsSerial: this.serial,
+        serialOutcomesToExtend: this.serialOutcomes,
       },
     );
   }
 
   #expand(state: State, parent: Branch | undefined): void {
-    const { last, preemptions = 0, isMirror = false } = parent ?? {};
-    const context = `${last} ${isMirror}`;
-    if (state.expanded.has(context)) return;
-    state.expanded.add(context);
-    const isSerialOnly = this.#options.extendsSerial !== undefined;
+    const { lastCaller, preemptions = 0, isSymmetricDuplicate = false } = parent ?? {};
+    const context = `${lastCaller} ${isSymmetricDuplicate}`;
+    if (state.expandedContexts.has(context)) return;
+    state.expandedContexts.add(context);
+    const isSerialOnly = this.#options.serialOutcomesToExtend !== undefined;
     for (const move of state.moves) {
-      if (isSerialOnly && interrupts(state, move, last)) continue;
+      if (isSerialOnly && breaksSerialExecution(state, move, lastCaller)) continue;
       const branch = {
         parent,
         from: state,
         move,
-        last: findLast(state, move, last),
-        preemptions: preemptions + cost(state, move, last),
-        isMirror: isMirror || this.#startsOutOfOrder(state, move),
+        lastCaller: findLastCaller(state, move, lastCaller),
+        preemptions: preemptions + preemptionCost(state, move, lastCaller),
+        isSymmetricDuplicate: isSymmetricDuplicate || this.#startsOutOfOrder(state, move),
       };
-      if (branch.isMirror && ((branch.preemptions > 0 && !isSerialOnly) || !this.#permutesTwins)) continue;
-      (this.#queues[branch.preemptions] ??= []).push(branch);
+      if (
+        branch.isSymmetricDuplicate &&
+        ((branch.preemptions > 0 && !isSerialOnly) || !this.#permutesIdenticalCallers)
+      )
+        continue;
+      (this.#branchesByPreemptions[branch.preemptions] ??= []).push(branch);
     }
   }
 
@@ -255,8 +265,9 @@ export class ContextBoundedSearch {
     if (move.kind !== 'start') return false;
     const { scenario, sandbox } = this.#runner;
     const isTwin = (other: number) =>
-      scenario.twins[other] === scenario.twins[move.caller] &&
-      (this.#scope.callers.length > MAX_PERMUTED_CALLERS || sandbox.timing.sleepAlike(other, move.caller));
+      scenario.firstIdenticalCallers[other] === scenario.firstIdenticalCallers[move.caller] &&
+      (this.#scope.callers.length > MAX_PERMUTED_CALLERS ||
+        sandbox.timerPolicy.haveSameWakeUps(other, move.caller));
     return moves.some((each) => each.kind === 'start' && each.caller < move.caller && isTwin(each.caller));
   }
 
@@ -264,31 +275,34 @@ export class ContextBoundedSearch {
    * Whether the search can skip this branch. It can if the branch preempts a caller at a point that doesn't matter:
    * either that caller's next step conflicts with no other caller, or none of its steps so far has conflicted.
    */
-  #isRedundant({ from, move, parent, last }: Branch): boolean {
-    const preempted = parent?.last;
+  #isRedundant({ from, move, parent, lastCaller }: Branch): boolean {
+    const preempted = parent?.lastCaller;
     // If the user passed an `always` invariant, no branch can be skipped, because the invariant may read keys that only
     // one caller uses.
     if (!this.#options.reduces || this.#runner.scenario.always !== undefined) return false;
-    if (preempted === undefined || preempted === last || isFault(move)) return false;
+    if (preempted === undefined || preempted === lastCaller || isFault(move)) return false;
     const isPrivate = (state: State, step: Move) => {
       const edge = state.edges.get(moveId(step));
-      return edge !== undefined && this.#runner.contention.isPrivate(preempted, edge.footprint);
+      return edge !== undefined && this.#runner.contention.isUncontended(preempted, edge.footprint);
     };
-    const own = from.moves.filter((each) => runner(each) === preempted && !isFault(each));
+    const own = from.moves.filter((each) => callerOfMove(each) === preempted && !isFault(each));
     if (own.length !== 1) return false;
     if (isPrivate(from, own[0] as Move)) return true;
-    for (let at = parent; at !== undefined && runner(at.move) === preempted; at = at.parent) {
+    for (let at = parent; at !== undefined && callerOfMove(at.move) === preempted; at = at.parent) {
       if (!isPrivate(at.from, at.move) || isFault(at.move)) return false;
       if (at.move.kind === 'start') return true;
     }
     return false;
   }
 
-  #reviveDeferred(): void {
-    const deferred = this.#deferred;
-    this.#deferred = [];
+  #requeueDeferredBranches(): void {
+    const deferred = this.#deferredBranches;
+    this.#deferredBranches = [];
     for (const branch of deferred)
-      (this.#isRedundant(branch) ? this.#deferred : (this.#queues[branch.preemptions] ??= [])).push(branch);
+      (this.#isRedundant(branch)
+        ? this.#deferredBranches
+        : (this.#branchesByPreemptions[branch.preemptions] ??= [])
+      ).push(branch);
   }
 
   /**
@@ -298,39 +312,41 @@ export class ContextBoundedSearch {
   #findEdge({ from, move }: Branch): Edge | undefined {
     const id = moveId(move);
     const known = from.edges.get(id);
-    if (known !== undefined || !this.#options.reduces || move.kind !== 'step' || !isPlain(move)) return known;
+    if (known !== undefined || !this.#options.reduces || move.kind !== 'step' || !isNormalStep(move))
+      return known;
     for (const first of from.incoming) {
-      if (first.move.kind !== 'step' || first.move.caller === move.caller || !isPlain(first.move)) continue;
+      if (first.move.kind !== 'step' || first.move.caller === move.caller || !isNormalStep(first.move))
+        continue;
       const swapped = first.from.edges.get(id);
       const closing = swapped?.to.edges.get(moveId(first.move));
-      if (swapped === undefined || closing?.reaction !== first.reaction) continue;
+      if (swapped === undefined || closing?.nextAction !== first.nextAction) continue;
       if (
         !swapped.footprint.commutesWith(first.footprint) ||
         !swapped.footprint.commutesWith(closing.footprint)
       )
         continue;
-      return connect({ ...swapped, from, to: closing.to });
+      return linkEdge({ ...swapped, from, to: closing.to });
     }
     return undefined;
   }
 
   /** Runs a branch, continues until all callers finish, and adds the states and edges that it visits to the graph. */
-  async #run(branch: Branch | undefined): Promise<Run> {
+  async #runBranch(branch: Branch | undefined): Promise<Run> {
     const prefix: Branch[] = [];
     for (let at = branch; at !== undefined; at = at.parent) prefix.push(at);
-    const walk = this.#walk(prefix.reverse());
+    const walk = this.#createPrefixStrategy(prefix.reverse());
     const run = await this.#runner.run(this.#scope, walk);
     if (run.problem !== undefined) return run;
-    if (walk.hasDiverged) throw new Divergence(run);
-    for (const outcome of run.earlyOutcomes.values()) this.serial.add(outcome);
-    if (!walk.isSerial) this.interleavings++;
-    else if (run.outcome !== undefined) this.serial.add(run.outcome);
-    if (walk.isSerial && run.outcome?.overlapsTimer && !this.#options.extendsSerial)
-      this.#overlapping.push(run);
-    return walk.isSerial || this.#options.extendsSerial !== undefined ? run : this.check(run);
+    if (walk.hasDiverged) throw new DivergenceError(run);
+    for (const outcome of run.earlyOutcomes.values()) this.serialOutcomes.add(outcome);
+    if (!walk.isSerial) this.interleavingCount++;
+    else if (run.outcome !== undefined) this.serialOutcomes.add(run.outcome);
+    if (walk.isSerial && run.outcome?.overlapsTimer && !this.#options.serialOutcomesToExtend)
+      this.#timerOverlapRuns.push(run);
+    return walk.isSerial || this.#options.serialOutcomesToExtend !== undefined ? run : this.check(run);
   }
 
-  #walk(prefix: readonly Branch[]): Strategy & { hasDiverged: boolean; isSerial: boolean } {
+  #createPrefixStrategy(prefix: readonly Branch[]): Strategy & { hasDiverged: boolean; isSerial: boolean } {
     let key: StateKey | undefined;
     let arrival: Omit<Edge, 'to'> | undefined;
     let state: State;
@@ -345,89 +361,56 @@ export class ContextBoundedSearch {
           ? key.value
           : `${key.value} ${this.#histories.number(execution.moves.map(moveId).join())}`;
         const { size } = this.#states;
-        state = this.#visit(`${name} ${moves.map(moveId)}`, moves, execution);
-        isBetweenCalls = this.#states.size > size && state.running.length === 0 && !execution.hasTail;
+        state = this.#visitState(`${name} ${moves.map(moveId)}`, moves, execution);
+        isBetweenCalls =
+          this.#states.size > size && state.runningCallers.length === 0 && !execution.hasTrailingTimer;
         if (arrival !== undefined && !arrival.from.edges.has(moveId(arrival.move)))
-          connect({ ...arrival, to: state });
+          linkEdge({ ...arrival, to: state });
         const planned = prefix[execution.moves.length];
         walk.hasDiverged ||= planned !== undefined && planned.from !== state;
         if (planned !== undefined && !walk.hasDiverged) return planned.move;
-        const fresh = moves.filter((move) => !state.edges.has(moveId(move)) && cost(state, move, last) === 0);
-        return defaultMove(fresh, last) ?? defaultMove(moves, last);
+        const fresh = moves.filter(
+          (move) => !state.edges.has(moveId(move)) && preemptionCost(state, move, last) === 0,
+        );
+        return pickDefaultMove(fresh, last) ?? pickDefaultMove(moves, last);
       },
       // Between two calls of a serial schedule, record the outcome for the subset of callers that have run so far.
       wantsOutcome: () => isBetweenCalls && walk.isSerial && this.#runner.usesDefaultCheck,
       observe: (move: Move, footprint: Footprint) => {
-        walk.isSerial &&= !interrupts(state, move, last);
-        last = findLast(state, move, last);
-        arrival = { from: state, move, footprint, reaction: (key as StateKey).advance(move, footprint) };
+        walk.isSerial &&= !breaksSerialExecution(state, move, last);
+        last = findLastCaller(state, move, last);
+        arrival = { from: state, move, footprint, nextAction: (key as StateKey).advance(move, footprint) };
       },
     };
     return walk;
   }
 
-  #visit(name: string, moves: readonly Move[], execution: Execution): State {
+  #visitState(name: string, moves: readonly Move[], execution: Execution): State {
     const known = this.#states.get(name);
     if (known !== undefined) return known;
-    const running = execution.running.map(({ index }) => index);
+    const runningCallers = execution.runningActors.map(({ index }) => index);
     const previous = execution.moves.at(-1);
     const state = {
       moves,
-      running,
+      runningCallers,
       isAfterLateStep:
         previous?.kind === 'step' ? previous.isLate === true : previous !== undefined && isLatency(previous),
       edges: new Map(),
       incoming: [],
-      expanded: new Set<string>(),
+      expandedContexts: new Set<string>(),
     };
     this.#states.set(name, state);
-    this.#canReorder ||= moves.some((move) => move.kind === 'step' && move.choice > 0);
+    this.#canReorder ||= moves.some((move) => move.kind === 'step' && move.operationIndex > 0);
     return state;
   }
 }
 
-function connect(edge: Edge): Edge {
+function linkEdge(edge: Edge): Edge {
   edge.from.edges.set(moveId(edge.move), edge);
   edge.to.incoming.push(edge);
   return edge;
 }
 
-function isPlain(step: Move & { kind: 'step' }): boolean {
+function isNormalStep(step: Move & { kind: 'step' }): boolean {
   return step.fault === undefined && !step.isLate;
-}
-
-/** Returns the caller that ran last after a move. Once time has passed between calls, any caller may be next. */
-function findLast({ running }: State, move: Move, last: number | undefined): number | undefined {
-  return move.kind === 'wait' && running.length === 0 ? undefined : (runner(move) ?? last);
-}
-
-/** Whether a move switches away from a caller that could continue, is only sleeping, or waits for a late reply. */
-function preempts({ moves, running, isAfterLateStep }: State, move: Move, last: number | undefined): boolean {
-  if (last === undefined || (runner(move) ?? last) === last) return false;
-  const couldGoOn = moves.some(
-    (each) => runner(each) === last || (each.kind === 'wait' && !each.isLatency && running.includes(last)),
-  );
-  return couldGoOn || isAfterLateStep;
-}
-
-/** A key expiring between two calls doesn't count as a fault, because that can also happen in a serial execution. */
-function injectsFault({ running }: State, move: Move): boolean {
-  return isFault(move) && !(move.kind === 'expiry' && running.length === 0);
-}
-
-/** Whether a schedule with this move is no longer serial. */
-function interrupts(state: State, move: Move, last: number | undefined): boolean {
-  return preempts(state, move, last) || injectsFault(state, move) || isLatency(move);
-}
-
-/** Returns the preemptions that a move costs. A late step has already paid for the context switch that follows it. */
-function cost(state: State, move: Move, last: number | undefined): number {
-  const reorders =
-    move.kind === 'step' &&
-    (move.isLate === true ||
-      state.moves.some(
-        (each) => each.kind === 'step' && each.caller === move.caller && each.choice < move.choice,
-      ));
-  const switches = preempts(state, move, last) && !state.isAfterLateStep;
-  return Number(switches) + Number(injectsFault(state, move)) + Number(reorders || isLatency(move));
 }

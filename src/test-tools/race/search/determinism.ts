@@ -7,11 +7,11 @@ import { callerLetter, type Step } from '../runtime/actor.ts';
 import type { Run } from './runner.ts';
 
 const MAX_QUOTED_LENGTH = 200;
-const ADVICE =
+const RESET_STATE_ADVICE =
   '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks, database rows and sequences. `restoreDatabase: true` resets the last two.';
 
 /** Thrown if two runs of the same schedule differ. */
-export class NotRepeatable extends Error {}
+export class NotRepeatableError extends Error {}
 
 /** Describes the first difference in what the callers did: in the `names` of their steps, or also in the `values`. */
 export function findDifference(first: Run, second: Run, detail: 'names' | 'values'): string | undefined {
@@ -29,7 +29,7 @@ export function findOutcomeDifference(first: Outcome, second: Outcome): string |
   const caller = first.results.findIndex((result, at) => result !== second.results[at]);
   if (caller >= 0)
     return `caller ${callerLetter(caller)} returned ${quote(first.results[caller])} and then ${quote(second.results[caller])}`;
-  const [one, other] = [first, second].map(({ details }) => JSON.stringify(details));
+  const [one, other] = [first, second].map(({ resultDetails }) => JSON.stringify(resultDetails));
   if (one !== other) return `the headers and errors were ${quote(one)} and then ${quote(other)}`;
   const [difference] = compareEffects(first, second);
   if (difference === undefined) return undefined;
@@ -45,29 +45,29 @@ function quote(text: string | undefined): string {
   return `\`${text.length > MAX_QUOTED_LENGTH ? `${text.slice(0, MAX_QUOTED_LENGTH)}…` : text}\``;
 }
 
-export function nondeterminismError(difference: string, { isOnlyValues = false } = {}): Error {
+export function createNondeterminismError(difference: string, { isOnlyValues = false } = {}): Error {
   const alternative = isOnlyValues
     ? 'If the value is meant to differ, check the outcome yourself in `finally`.'
     : 'If the callers use another service, add its client to `steps`.';
-  return new NotRepeatable(
-    `The test is not deterministic: in two runs of the same schedule, ${difference}.\n${ADVICE} ${alternative}`,
+  return new NotRepeatableError(
+    `The test is not deterministic: in two runs of the same schedule, ${difference}.\n${RESET_STATE_ADVICE} ${alternative}`,
   );
 }
 
-export function leakError(cause: unknown): Error {
-  return new NotRepeatable(
-    `State leaks from one schedule into the next: a schedule that passed at first fails when it is repeated.\n${ADVICE}`,
+export function createStateLeakError(cause: unknown): Error {
+  return new NotRepeatableError(
+    `State leaks from one schedule into the next: a schedule that passed at first fails when it is repeated.\n${RESET_STATE_ADVICE}`,
     { cause },
   );
 }
 
 /** @throws Error if rows that `setup` didn't reset have kept a later run from writing what the very first one wrote */
-export function checkRowsAreReset(first: Run, later: Run, { leaks }: Databases): void {
+export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColumns }: Databases): void {
   const queries = ({ writes }: Run) => writes.filter(({ kind }) => kind === 'query');
-  const skipped = findSkipped(queries(first), queries(later), ({ text }) => firstWord(text));
-  if (leaks.size === 0 || skipped === undefined) return;
+  const skipped = findFirstMissing(queries(first), queries(later), ({ text }) => firstWord(text));
+  if (leakedTablesAndColumns.size === 0 || skipped === undefined) return;
   throw new Error(
-    `The schedules don't start from the same rows: \`setup\` doesn't reset ${[...leaks].join(', ')}, so only the first one ran ${quote(skipped.text)}.\n${ADVICE}`,
+    `The schedules don't start from the same rows: \`setup\` doesn't reset ${[...leakedTablesAndColumns].join(', ')}, so only the first one ran ${quote(skipped.text)}.\n${RESET_STATE_ADVICE}`,
   );
 }
 
@@ -75,11 +75,13 @@ export function checkRowsAreReset(first: Run, later: Run, { leaks }: Databases):
 export function findSkippedWork(first: Run, later: Run, databases: Databases): string | undefined {
   const usesData = ({ footprint, usesDatabase, operations }: Step) =>
     usesDatabase
-      ? operations.some((each) => databases.namesTable(each.describe()))
+      ? operations.some((each) => databases.mentionsAppTable(each.describe()))
       : footprint.reads.size + footprint.writes.size > 0;
   const operations = ({ events }: Run) =>
     events.flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []));
-  const skipped = findSkipped(operations(first), operations(later), (each) => firstWord(each.describe()));
+  const skipped = findFirstMissing(operations(first), operations(later), (each) =>
+    firstWord(each.describe()),
+  );
   return (
     skipped &&
     `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`
@@ -91,7 +93,7 @@ function firstWord(text: string): string {
   return text.replace(/[ (].*/s, '');
 }
 
-function findSkipped<Item>(
+function findFirstMissing<Item>(
   first: readonly Item[],
   later: readonly Item[],
   name: (item: Item) => string,

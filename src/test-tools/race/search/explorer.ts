@@ -9,30 +9,30 @@
  */
 import type { Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
-import { ContextBoundedSearch, Divergence } from './context-bounding.ts';
+import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
   checkRowsAreReset,
+  createNondeterminismError,
+  createStateLeakError,
   findDifference,
   findOutcomeDifference,
   findSkippedWork,
-  leakError,
-  NotRepeatable,
-  nondeterminismError,
+  NotRepeatableError,
 } from './determinism.ts';
 import { deferOvertakenCode, splitsFirstBatch } from './one-connection.ts';
-import { randomStrategy } from './random-schedules.ts';
+import { createRandomStrategy } from './random-schedules.ts';
 import { replay } from './replay.ts';
 import {
-  type Detail,
   followPlan,
-  ONE_PROCESS,
-  Restart,
+  type RecordingLevel,
+  RestartSearch,
   type Run,
   type Runner,
   type Scope,
+  SINGLE_PROCESS_ASSUMPTIONS,
   type Strategy,
 } from './runner.ts';
-import { dropCallers, removeSwitches } from './shrink.ts';
+import { dropCallers, removeContextSwitches } from './shrink.ts';
 
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
@@ -41,29 +41,29 @@ const MAX_PAIR_PREEMPTIONS = 2;
  * The fractions of the budget at which the pairwise search and the systematic search stop. Random schedules get the
  * rest.
  */
-const PAIR_SHARE = 0.5;
-const SEARCH_SHARE = 0.7;
+const PAIR_BUDGET_FRACTION = 0.5;
+const SEARCH_BUDGET_FRACTION = 0.7;
 /** The number of preemptions up to which a complete search covers races on shared variables, by default. */
-export const MEMORY_PREEMPTIONS = 2;
+export const SHARED_MEMORY_PREEMPTION_BOUND = 2;
 /** The fraction of the budget up to which the search goes beyond that bound. */
-const EXTRA_SHARE = 0.6;
+const EXTRA_SEARCH_BUDGET_FRACTION = 0.6;
 const MAX_RESTARTS = 100;
-const MAX_PATIENCE = 16;
+const MAX_WAIT_MULTIPLIER = 16;
 const UNLIMITED = Number.POSITIVE_INFINITY;
-const FINALLY_BEFORE_TIMERS =
+const FINALLY_BEFORE_TIMERS_WARNING =
   "a caller leaves a timer that sends commands after it has returned. `finally` fails once that timer has fired, so those commands weren't checked. Assert the state after the timer, or clear it";
 
 /** How much was covered by a search that found no race. */
 export interface Coverage {
   /** All schedules with up to this many preemptions have passed. */
-  readonly bound: number;
+  readonly preemptionBound: number;
   /** The preemption bound reached for every pair of callers, if pairs were explored. */
   readonly pairBound: number | undefined;
   readonly randomSchedules: number;
   /** The number of schedules that were checked and are not serial. */
-  readonly interleavings: number;
+  readonly interleavingCount: number;
   /** The preemption bound that the exhaustive search has reached. It only runs if the reduced one is complete. */
-  readonly memoryBound: number;
+  readonly sharedMemoryBound: number;
 }
 
 export class Explorer {
@@ -80,9 +80,9 @@ export class Explorer {
     try {
       return await this.#search();
     } catch (error) {
-      if (!(error instanceof NotRepeatable) || !(await this.#stopCallingSetup())) throw error;
+      if (!(error instanceof NotRepeatableError) || !(await this.#trySetupSnapshot())) throw error;
       return this.#search().catch((second: unknown) =>
-        Promise.reject(second instanceof NotRepeatable ? error : second),
+        Promise.reject(second instanceof NotRepeatableError ? error : second),
       );
     }
   }
@@ -92,34 +92,39 @@ export class Explorer {
    * one call instead: the first, or else the latest, whose variables the callers now see. Returns whether the callers
    * then behave as they did in the very first run.
    */
-  async #stopCallingSetup(): Promise<boolean> {
+  async #trySetupSnapshot(): Promise<boolean> {
     const runner = this.#runner;
-    const { sandbox, scenario, first } = runner;
+    const { sandbox, scenario, firstRun } = runner;
     // Only `setup` can reset databases and mocks.
-    if (!scenario.hasSetup || first === undefined || sandbox.steps.hasTargets || !sandbox.databases.isEmpty)
+    if (
+      !scenario.hasSetup ||
+      firstRun === undefined ||
+      sandbox.stepInstrumenter.hasTargets ||
+      !sandbox.databases.isEmpty
+    )
       return false;
     const behavesAsAtFirst = async (detail: 'names' | 'values') => {
-      const run = await this.#withRestarts(() => runner.run(runner.everyone, followPlan([]), 'log'));
-      return run.problem === undefined && findDifference(first, run, detail) === undefined;
+      const run = await this.#withRestarts(() => runner.run(runner.allCallersScope, followPlan([]), 'log'));
+      return run.problem === undefined && findDifference(firstRun, run, detail) === undefined;
     };
-    sandbox.quiescence.patience = 1;
+    sandbox.quiescence.waitMultiplier = 1;
     runner.setupData = runner.firstSetupData;
     if (await behavesAsAtFirst('values')) return true;
     sandbox.host.server.reset();
     await scenario.prepare();
-    runner.setupData = sandbox.host.server.copyData();
+    runner.setupData = sandbox.host.server.snapshotData();
     return behavesAsAtFirst('names');
   }
 
   #search(): Promise<Run | Coverage> {
     return this.#withRestarts(async () => {
-      const result = (await this.#calibrate()) ?? (await this.#explore());
-      if ('moves' in result) return this.#confirm(result);
-      await this.#confirmExcuse();
+      const result = (await this.#checkDeterminism()) ?? (await this.#explore());
+      if ('moves' in result) return this.#shrinkAndConfirmFailure(result);
+      await this.#confirmExcusedRun();
       // Even an interleaving may be the first to load a driver.
       const { sandbox } = this.#runner;
       sandbox.hookClients();
-      if (sandbox.stage.hasLearned) throw new Restart();
+      if (sandbox.runtime.hasLearned) throw new RestartSearch();
       return result;
     });
   }
@@ -132,18 +137,19 @@ export class Explorer {
     return this.#withRestarts(async () => {
       const runner = this.#runner;
       const run = await replay(runner, code);
-      const checked = await this.#check(run);
+      const checked = await this.#checkRun(run);
       const failsSerially = async () => (await runner.run(run.scope, followPlan([]))).problem !== undefined;
       const needsTail =
         checked.problem === undefined
           ? runner.usesDefaultCheck
-          : run.hasWaitedBetweenCalls || (runner.sandbox.timing.hasFoundTail && (await failsSerially()));
-      if (needsTail) this.#includeTail();
-      if (checked.problem?.kind === 'not serializable' || runner.excused !== undefined)
+          : run.hasWaitedBetweenCalls ||
+            (runner.sandbox.timerPolicy.hasFoundTrailingWork && (await failsSerially()));
+      if (needsTail) this.#includeTrailingWork();
+      if (checked.problem?.kind === 'not serializable' || runner.excusedRun !== undefined)
         this.#compareRuns(run, await replay(runner, code));
-      if (checked.problem === undefined && runner.failures.gap !== undefined) {
-        await this.#searchOf(run.scope).explore(0, UNLIMITED);
-        this.#checkFailures();
+      if (checked.problem === undefined && runner.callerFailures.coverageWarning !== undefined) {
+        await this.#getOrCreateSearch(run.scope).explore(0, UNLIMITED);
+        this.#checkCallerFailures();
       }
       return checked;
     });
@@ -152,42 +158,43 @@ export class Explorer {
   async #withRestarts<Result>(work: () => Promise<Result>): Promise<Result> {
     for (let restarts = 0; restarts < MAX_RESTARTS; restarts++) {
       this.#searches.clear();
-      this.#runner.excused = undefined;
+      this.#runner.excusedRun = undefined;
       try {
-        return await work().catch((error: unknown) => this.#diagnose(error));
+        return await work().catch((error: unknown) => this.#diagnoseDivergence(error));
       } catch (error) {
-        if (!(error instanceof Restart)) throw error;
+        if (!(error instanceof RestartSearch)) throw error;
       }
     }
-    throw nondeterminismError('the callers kept using new clients or new methods');
+    throw createNondeterminismError('the callers kept using new clients or new methods');
   }
 
   /** Runs the first serial schedule twice, to find out early whether the test is deterministic. */
-  async #calibrate(): Promise<Run | undefined> {
+  async #checkDeterminism(): Promise<Run | undefined> {
     const runner = this.#runner;
-    const run = await runner.run(runner.everyone, followPlan([]), 'log');
-    const first = runner.first as Run;
-    const { timing, databases } = runner.sandbox;
+    const run = await runner.run(runner.allCallersScope, followPlan([]), 'log');
+    const first = runner.firstRun as Run;
+    const { timerPolicy, databases } = runner.sandbox;
     if (run.problem?.kind === 'invariant' && run.problem.name === 'finally') {
-      this.#includeTail();
-      if (timing.hasTail && first.problem === undefined) {
-        timing.abandonTail(FINALLY_BEFORE_TIMERS);
-        throw new Restart();
+      this.#includeTrailingWork();
+      if (timerPolicy.exploresTrailingWork && first.problem === undefined) {
+        timerPolicy.abandonTrailingWork(FINALLY_BEFORE_TIMERS_WARNING);
+        throw new RestartSearch();
       }
     }
-    const again = run.problem === undefined ? await this.#repeat(run) : run;
+    const again = run.problem === undefined ? await this.#repeatRun(run) : run;
     if (again.problem !== undefined) return again;
     // The very first run didn't wait for the timers of callers that had returned.
-    const later = timing.hasTail ? await this.#repeat(first) : again;
+    const later = timerPolicy.exploresTrailingWork ? await this.#repeatRun(first) : again;
     checkRowsAreReset(first, later, databases);
     runner.skippedWork ??= findSkippedWork(first, later, databases);
     // The very first run may differ from all others because it initialises things.
-    if (run.moves === first.moves && findDifference(run, again, 'values') !== undefined) throw new Restart();
+    if (run.moves === first.moves && findDifference(run, again, 'values') !== undefined)
+      throw new RestartSearch();
     this.#compareRuns(run, again);
     return undefined;
   }
 
-  #repeat({ scope, moves }: Run, detail: Detail = 'log'): Promise<Run> {
+  #repeatRun({ scope, moves }: Run, detail: RecordingLevel = 'log'): Promise<Run> {
     return this.#runner.run(scope, followPlan(moves), detail);
   }
 
@@ -201,41 +208,43 @@ export class Explorer {
     const difference = findDifference(first, second, 'names');
     if (difference !== undefined) {
       // A caller that seemed to be blocked may only have been slow, so retry with longer waits.
-      if (sandbox.quiescence.patience >= MAX_PATIENCE) throw nondeterminismError(difference);
-      sandbox.quiescence.patience *= 4;
-      throw new Restart();
+      if (sandbox.quiescence.waitMultiplier >= MAX_WAIT_MULTIPLIER)
+        throw createNondeterminismError(difference);
+      sandbox.quiescence.waitMultiplier *= 4;
+      throw new RestartSearch();
     }
     const outcomes = first.outcome && second.outcome && findOutcomeDifference(first.outcome, second.outcome);
     if (outcomes === undefined && findDifference(first, second, 'values') === undefined) return;
     const [one, other] = [first.outcome, second.outcome];
     const hasLearned =
       one && other && outcomes && (randomNames.learn([one], [other]) || unstableParts.learn(one, other));
-    if (outcomes !== undefined && !hasLearned) throw nondeterminismError(outcomes, { isOnlyValues: true });
+    if (outcomes !== undefined && !hasLearned)
+      throw createNondeterminismError(outcomes, { isOnlyValues: true });
     if (!this.#options.hasStableValues && outcomes === undefined) return;
     this.#options.hasStableValues = false;
-    throw new Restart();
+    throw new RestartSearch();
   }
 
   /**
    * Finds out why a schedule behaved differently from what earlier runs recorded in the state graph. Then adjusts the
    * search and restarts it, or throws if the test is not deterministic.
    */
-  async #diagnose(error: unknown): Promise<never> {
-    if (!(error instanceof Divergence)) throw error;
-    this.#compareRuns(await this.#repeat(error.run), await this.#repeat(error.run));
+  async #diagnoseDivergence(error: unknown): Promise<never> {
+    if (!(error instanceof DivergenceError)) throw error;
+    this.#compareRuns(await this.#repeatRun(error.run), await this.#repeatRun(error.run));
     const { quiescence } = this.#runner.sandbox;
     // Two reruns of the schedule agreed, so the test is deterministic. That leaves two causes for the divergence: a
     // slow caller was once mistaken for a blocked one, or the callers share state that is missing from their steps'
     // footprints (the recorded reads and writes).
-    if (quiescence.hasGuessed && quiescence.patience === 1) quiescence.patience *= 4;
+    if (quiescence.hasAssumedBlocked && quiescence.waitMultiplier === 1) quiescence.waitMultiplier *= 4;
     else if (this.#options.reduces) {
       this.#options.reduces = false;
       this.#runner.sharesMemory = true;
-    } else throw nondeterminismError('the callers behaved differently from before');
-    throw new Restart();
+    } else throw createNondeterminismError('the callers behaved differently from before');
+    throw new RestartSearch();
   }
 
-  #searchOf(scope: Scope): ContextBoundedSearch {
+  #getOrCreateSearch(scope: Scope): ContextBoundedSearch {
     const name = JSON.stringify(scope);
     const search = this.#searches.get(name) ?? new ContextBoundedSearch(this.#runner, scope, this.#options);
     this.#searches.set(name, search);
@@ -244,48 +253,53 @@ export class Explorer {
 
   async #explore(): Promise<Run | Coverage> {
     const runner = this.#runner;
-    const { everyone } = runner;
-    const hasPairs = everyone.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
-    const pairs = hasPairs ? this.#searchPairs(everyone) : [];
+    const { allCallersScope } = runner;
+    const hasPairs = allCallersScope.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
+    const pairs = hasPairs ? this.#listPairSearches(allCallersScope) : [];
     for (let bound = 1; bound <= MAX_PAIR_PREEMPTIONS; bound++)
       for (const pair of pairs) {
-        const failure = runner.budget.isExhausted(PAIR_SHARE)
+        const failure = runner.budget.isExhausted(PAIR_BUDGET_FRACTION)
           ? undefined
-          : await pair.explore(bound, PAIR_SHARE);
+          : await pair.explore(bound, PAIR_BUDGET_FRACTION);
         if (failure !== undefined) return failure;
       }
-    const search = this.#searchOf(runner.everyone);
-    const serialFailure = await search.explore(0, SEARCH_SHARE);
+    const search = this.#getOrCreateSearch(runner.allCallersScope);
+    const serialFailure = await search.explore(0, SEARCH_BUDGET_FRACTION);
     if (serialFailure !== undefined) return serialFailure;
-    if (search.bound >= 0) this.#checkFailures();
+    if (search.preemptionBound >= 0) this.#checkCallerFailures();
     const failure =
-      (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_SHARE)) ??
-      (await this.#exploreMemoryInPairs(1, SEARCH_SHARE)) ??
-      (await search.explore(UNLIMITED, SEARCH_SHARE));
+      (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION)) ??
+      (await this.#exploreSharedMemoryInPairs(1, SEARCH_BUDGET_FRACTION)) ??
+      (await search.explore(UNLIMITED, SEARCH_BUDGET_FRACTION));
     if (failure !== undefined) return failure;
-    if (search.bound === UNLIMITED) this.#includeTail();
-    const memory = this.#searchOf({ ...everyone, ...ONE_PROCESS });
+    if (search.preemptionBound === UNLIMITED) this.#includeTrailingWork();
+    const memory = this.#getOrCreateSearch({ ...allCallersScope, ...SINGLE_PROCESS_ASSUMPTIONS });
     const memoryFailure =
-      search.bound === UNLIMITED && runner.sharesMemory ? await this.#exploreMemory(memory) : undefined;
+      search.preemptionBound === UNLIMITED && runner.sharesMemory
+        ? await this.#exploreSharedMemory(memory)
+        : undefined;
     if (memoryFailure !== undefined) return memoryFailure;
-    if (search.bound === UNLIMITED) this.#includeTail();
-    const randomSchedules = await this.#sample(search);
+    if (search.preemptionBound === UNLIMITED) this.#includeTrailingWork();
+    const randomSchedules = await this.#runRandomSchedules(search);
     if (typeof randomSchedules !== 'number') return randomSchedules;
     return {
-      bound: search.bound,
-      pairBound: pairs.length === 0 ? undefined : Math.min(...pairs.map(({ bound }) => bound)),
+      preemptionBound: search.preemptionBound,
+      pairBound:
+        pairs.length === 0 ? undefined : Math.min(...pairs.map(({ preemptionBound }) => preemptionBound)),
       randomSchedules,
-      memoryBound: runner.sharesMemory ? memory.bound : UNLIMITED,
-      interleavings: [search, ...pairs].reduce(
-        (sum, { interleavings }) => sum + interleavings,
+      sharedMemoryBound: runner.sharesMemory ? memory.preemptionBound : UNLIMITED,
+      interleavingCount: [search, ...pairs].reduce(
+        (sum, { interleavingCount }) => sum + interleavingCount,
         randomSchedules,
       ),
     };
   }
 
-  async #exploreMemoryInPairs(bound: number, budgetShare: number): Promise<Run | undefined> {
-    const { everyone, sharesMemory, budget } = this.#runner;
-    for (const pair of sharesMemory ? this.#searchPairs({ ...everyone, ...ONE_PROCESS }) : []) {
+  async #exploreSharedMemoryInPairs(bound: number, budgetShare: number): Promise<Run | undefined> {
+    const { allCallersScope, sharesMemory, budget } = this.#runner;
+    for (const pair of sharesMemory
+      ? this.#listPairSearches({ ...allCallersScope, ...SINGLE_PROCESS_ASSUMPTIONS })
+      : []) {
       if (budget.isExhausted(budgetShare)) return undefined;
       const failure = await pair.explore(bound, budgetShare);
       if (failure !== undefined) return failure;
@@ -294,15 +308,16 @@ export class Explorer {
   }
 
   /** Runs the exhaustive search up to its bound, and further for as long as it seems able to finish. */
-  async #exploreMemory(search: ContextBoundedSearch): Promise<Run | undefined> {
+  async #exploreSharedMemory(search: ContextBoundedSearch): Promise<Run | undefined> {
     const { budget, scenario } = this.#runner;
-    const share = scenario.needsAllOrders ? 1 : EXTRA_SHARE;
+    const share = scenario.needsAllInterleavings ? 1 : EXTRA_SEARCH_BUDGET_FRACTION;
     let failure =
-      (await this.#exploreMemoryInPairs(MEMORY_PREEMPTIONS, 1)) ??
-      (await search.explore(MEMORY_PREEMPTIONS, 1));
-    const canFinish = () => !budget.isExhausted(share) && search.estimate <= budget.remaining;
-    while (failure === undefined && search.bound < UNLIMITED && canFinish())
-      failure = await search.explore(search.bound + 1, share);
+      (await this.#exploreSharedMemoryInPairs(SHARED_MEMORY_PREEMPTION_BOUND, 1)) ??
+      (await search.explore(SHARED_MEMORY_PREEMPTION_BOUND, 1));
+    const canFinish = () =>
+      !budget.isExhausted(share) && search.estimatedRemainingSchedules <= budget.remainingSchedules;
+    while (failure === undefined && search.preemptionBound < UNLIMITED && canFinish())
+      failure = await search.explore(search.preemptionBound + 1, share);
     return failure;
   }
 
@@ -311,53 +326,56 @@ export class Explorer {
    * one pair for each combination of functions. If the user has given an invariant, the remaining callers run after the
    * pair, because the invariant may depend on all callers.
    */
-  #searchPairs(everyone: Scope): readonly ContextBoundedSearch[] {
+  #listPairSearches(everyone: Scope): readonly ContextBoundedSearch[] {
     const { scenario, usesDefaultCheck } = this.#runner;
     const { callers } = everyone;
-    if (callers.length <= 2) return [this.#searchOf(everyone)];
+    if (callers.length <= 2) return [this.#getOrCreateSearch(everyone)];
     const pairs = new Map<string, Scope>();
     for (const second of callers)
       for (const first of callers.slice(0, second)) {
-        const name = [scenario.twins[first], scenario.twins[second]].sort().join();
+        const name = [scenario.firstIdenticalCallers[first], scenario.firstIdenticalCallers[second]]
+          .sort()
+          .join();
         if (!pairs.has(name))
           pairs.set(name, { ...everyone, callers: [first, second], othersFollow: !usesDefaultCheck });
       }
-    return [...pairs.values()].map((scope) => this.#searchOf(scope));
+    return [...pairs.values()].map((scope) => this.#getOrCreateSearch(scope));
   }
 
   /** @throws Restart if callers leave timers behind that send something, and the schedules have ignored those so far */
-  #includeTail(): void {
-    if (this.#runner.sandbox.timing.includeTail()) throw new Restart();
+  #includeTrailingWork(): void {
+    if (this.#runner.sandbox.timerPolicy.includeTrailingWork()) throw new RestartSearch();
   }
 
-  #checkFailures(): void {
-    const { failures, usesDefaultCheck, contention } = this.#runner;
-    failures.check({ usesDefaultCheck, hasSteps: !contention.isEmpty });
+  #checkCallerFailures(): void {
+    const { callerFailures, usesDefaultCheck, contention } = this.#runner;
+    callerFailures.check({ usesDefaultCheck, hasSteps: !contention.isEmpty });
   }
 
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
-  async #sample({ bound }: ContextBoundedSearch): Promise<Run | number> {
+  async #runRandomSchedules({ preemptionBound }: ContextBoundedSearch): Promise<Run | number> {
     const runner = this.#runner;
     // The default check needs the outcomes of all serial executions.
-    if (bound === UNLIMITED || (runner.usesDefaultCheck && bound < 0)) return 0;
-    const strategy = randomStrategy();
+    if (preemptionBound === UNLIMITED || (runner.usesDefaultCheck && preemptionBound < 0)) return 0;
+    const strategy = createRandomStrategy();
     let count = 0;
     for (; !runner.budget.isExhausted(); count++) {
-      const run = await this.#check(await runner.run(runner.everyone, strategy));
-      if (run.problem !== undefined) return removeSwitches(run, this.#attempt, () => runner.budget.isOverdue);
+      const run = await this.#checkRun(await runner.run(runner.allCallersScope, strategy));
+      if (run.problem !== undefined)
+        return removeContextSwitches(run, this.#runAndCheckPlan, () => runner.budget.isOverdue);
     }
     return count;
   }
 
   /** Applies the default check to a run. */
-  async #check(run: Run): Promise<Run> {
+  async #checkRun(run: Run): Promise<Run> {
     if (run.outcome === undefined) return run;
-    const search = this.#searchOf(run.scope);
+    const search = this.#getOrCreateSearch(run.scope);
     return (await search.explore(0, UNLIMITED)) ?? search.check(run);
   }
 
-  readonly #attempt = async (scope: Scope, plan: readonly Move[]): Promise<Run> =>
-    this.#check(await this.#runner.run(scope, followPlan(plan)));
+  readonly #runAndCheckPlan = async (scope: Scope, plan: readonly Move[]): Promise<Run> =>
+    this.#checkRun(await this.#runner.run(scope, followPlan(plan)));
 
   /**
    * @param isSuspect whether a run has the failure, or needs the guess, that is in question
@@ -365,53 +383,53 @@ export class Explorer {
    */
   async #checkOvertaking(run: Run, isSuspect: (run: Run) => boolean): Promise<void> {
     const runner = this.#runner;
-    if (!runner.sharesMemory || run.overtakenAfter.size === 0) return;
+    if (!runner.sharesMemory || run.overtakenMoveIndexes.size === 0) return;
     const repeats = async (strategy: Strategy) =>
-      isSuspect(await this.#check(await runner.run(run.scope, strategy)));
+      isSuspect(await this.#checkRun(await runner.run(run.scope, strategy)));
     if (!splitsFirstBatch(runner, run) && (await repeats(deferOvertakenCode(runner, run)))) return;
     // If it doesn't repeat itself either way, it has another cause.
     if (!(await repeats(followPlan(run.moves)))) return;
-    runner.needsOneConnection = true;
-    throw new Restart();
+    runner.needsSharedConnectionOrder = true;
+    throw new RestartSearch();
   }
 
   /** Reruns the schedule that a guess has excused, with call stacks, and makes sure that its outcome isn't random. */
-  async #confirmExcuse(): Promise<void> {
-    const { excused } = this.#runner;
-    if (excused === undefined) return;
-    const { serial } = this.#searchOf(excused.run.scope);
+  async #confirmExcusedRun(): Promise<void> {
+    const { excusedRun } = this.#runner;
+    if (excusedRun === undefined) return;
+    const { serialOutcomes } = this.#getOrCreateSearch(excusedRun.run.scope);
     await this.#checkOvertaking(
-      excused.run,
-      ({ outcome }) => !outcome || serial.match(outcome)?.guesses.length !== 0,
+      excusedRun.run,
+      ({ outcome }) => !outcome || serialOutcomes.match(outcome)?.guesses.length !== 0,
     );
-    const run = await this.#repeat(excused.run, 'report');
-    if (run.outcome && excused.run.outcome && findOutcomeDifference(run.outcome, excused.run.outcome))
-      throw new Divergence(run);
-    this.#runner.excused = { ...excused, run };
+    const run = await this.#repeatRun(excusedRun.run, 'report');
+    if (run.outcome && excusedRun.run.outcome && findOutcomeDifference(run.outcome, excusedRun.run.outcome))
+      throw new DivergenceError(run);
+    this.#runner.excusedRun = { ...excusedRun, run };
   }
 
   /** Shrinks a failure and reruns it with call stacks. A failure that can't be reproduced is not reported as a race. */
-  async #confirm(failure: Run): Promise<Run> {
+  async #shrinkAndConfirmFailure(failure: Run): Promise<Run> {
     const runner = this.#runner;
     const { problem } = failure;
-    const first = runner.first as Run;
+    const first = runner.firstRun as Run;
     if (problem?.kind === 'invariant' && first.problem === undefined) {
-      const again = await runner.run(runner.everyone, followPlan([]));
-      if (again.problem?.kind === 'invariant') throw leakError(again.problem.error);
+      const again = await runner.run(runner.allCallersScope, followPlan([]));
+      if (again.problem?.kind === 'invariant') throw createStateLeakError(again.problem.error);
     }
     await this.#checkOvertaking(failure, (run) => run.problem !== undefined);
     const shrunk =
       problem?.kind === 'stuck' || problem?.kind === 'deadlock'
         ? failure
-        : await dropCallers(failure, runner.everyone, this.#attempt);
-    const traced = await this.#repeat(shrunk, 'report');
+        : await dropCallers(failure, runner.allCallersScope, this.#runAndCheckPlan);
+    const traced = await this.#repeatRun(shrunk, 'report');
     const isRepeated =
       traced.outcome && shrunk.outcome && findOutcomeDifference(traced.outcome, shrunk.outcome) === undefined;
     // The rerun had a different outcome, so the mismatch with the serial outcomes may come from a random value rather
     // than a race.
-    if (problem?.kind === 'not serializable' && !isRepeated) throw new Divergence(shrunk);
-    const checked = await this.#check(traced);
-    if (checked.problem?.kind !== problem?.kind) throw new Divergence(shrunk);
+    if (problem?.kind === 'not serializable' && !isRepeated) throw new DivergenceError(shrunk);
+    const checked = await this.#checkRun(traced);
+    if (checked.problem?.kind !== problem?.kind) throw new DivergenceError(shrunk);
     return checked;
   }
 }

@@ -3,41 +3,44 @@ import {
   type CallResult,
   describeCallOutcome,
   describeThrown,
-  findBug,
+  findProgrammingError,
   isFailure,
 } from '../check/call-result.ts';
 import { type Actor, type CallOutcome, callerLetter } from '../runtime/actor.ts';
 
-interface Failure {
-  readonly ending: CallOutcome;
+interface CallerFailure {
+  readonly callOutcome: CallOutcome;
   /** Whether the cause has always been a programming mistake, such as a typo or a missing table. */
-  readonly isMistake: boolean;
+  readonly isProgrammingError: boolean;
 }
 
-export class Failures {
-  readonly #succeeded = new Set<number>();
-  readonly #failures = new Map<number, Failure>();
+export class CallerFailures {
+  readonly #succeededCallers = new Set<number>();
+  readonly #failureByCaller = new Map<number, CallerFailure>();
 
   record(actors: readonly Actor[]): void {
-    for (const { index, role, ending, hasCrashed, hasInvalidQuery } of actors) {
-      if (role !== 'client' || ending === undefined || hasCrashed) continue;
-      if (!isFailure(ending)) this.#succeeded.add(index);
-      const isMistake = findBug(ending) !== undefined || hasInvalidQuery;
-      const known = this.#failures.get(index) ?? { ending, isMistake };
-      this.#failures.set(index, { ...known, isMistake: known.isMistake && isMistake });
+    for (const { index, role, callOutcome, hasCrashed, hasInvalidQuery } of actors) {
+      if (role !== 'client' || callOutcome === undefined || hasCrashed) continue;
+      if (!isFailure(callOutcome)) this.#succeededCallers.add(index);
+      const isProgrammingError = findProgrammingError(callOutcome) !== undefined || hasInvalidQuery;
+      const known = this.#failureByCaller.get(index) ?? { callOutcome, isProgrammingError };
+      this.#failureByCaller.set(index, {
+        ...known,
+        isProgrammingError: known.isProgrammingError && isProgrammingError,
+      });
     }
   }
 
-  get #constant(): readonly (readonly [caller: number, failure: Failure])[] {
-    return [...this.#failures].filter(([caller]) => !this.#succeeded.has(caller));
+  get #alwaysFailingCallers(): readonly (readonly [caller: number, failure: CallerFailure])[] {
+    return [...this.#failureByCaller].filter(([caller]) => !this.#succeededCallers.has(caller));
   }
 
   /** An error may be the point of a test that has its own assertions, as with two wrong passwords. */
-  get gap(): string | undefined {
-    const [first] = this.#constant;
+  get coverageWarning(): string | undefined {
+    const [first] = this.#alwaysFailingCallers;
     return (
       first &&
-      `caller ${callerLetter(first[0])} ${describeCallOutcome(first[1].ending)} in every schedule, so it may never reach the code that you want to test. If that is intended, turn the failure into an ordinary result in the caller`
+      `caller ${callerLetter(first[0])} ${describeCallOutcome(first[1].callOutcome)} in every schedule, so it may never reach the code that you want to test. If that is intended, turn the failure into an ordinary result in the caller`
     );
   }
 
@@ -49,18 +52,20 @@ export class Failures {
     readonly usesDefaultCheck: boolean;
     readonly hasSteps: boolean;
   }): void {
-    for (const [caller, { ending, isMistake }] of this.#constant) {
-      const isEarly = !hasSteps && ending.kind === 'threw';
+    for (const [caller, { callOutcome, isProgrammingError }] of this.#alwaysFailingCallers) {
+      const isEarly = !hasSteps && callOutcome.kind === 'threw';
       // The `status` of a plain object may be intended, or mean something else, so it only gets the warning.
-      const isCertain = ending.kind === 'threw' || (ending.value as CallResult).isResponse;
-      if (!isEarly && !isMistake && !(usesDefaultCheck && isCertain)) continue;
+      const isCertain = callOutcome.kind === 'threw' || (callOutcome.value as CallResult).isResponse;
+      if (!isEarly && !isProgrammingError && !(usesDefaultCheck && isCertain)) continue;
       const when = isEarly
         ? 'before anything has reached Redis or a database'
         : `in every serial execution, so there is nothing to ${usesDefaultCheck ? 'compare' : 'check'}`;
       const name = `Caller ${callerLetter(caller)}`;
-      if (ending.kind === 'returned')
-        throw new Error(`${name} fails ${when}: it ${describeCallOutcome(ending)}`);
-      throw new Error(`${name} throws ${when}: ${describeThrown(ending.error)}`, { cause: ending.error });
+      if (callOutcome.kind === 'returned')
+        throw new Error(`${name} fails ${when}: it ${describeCallOutcome(callOutcome)}`);
+      throw new Error(`${name} throws ${when}: ${describeThrown(callOutcome.error)}`, {
+        cause: callOutcome.error,
+      });
     }
   }
 }

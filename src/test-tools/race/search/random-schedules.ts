@@ -10,7 +10,7 @@ import type { Strategy } from './runner.ts';
 const FAULT_PROBABILITY = 0.05;
 
 /** Creates a strategy that picks random moves. The seed is fixed, so a test tries the same schedules every time. */
-export function randomStrategy(): Strategy {
+export function createRandomStrategy(): Strategy {
   const random = new ManualWorld();
   return {
     choose(moves) {

@@ -2,9 +2,9 @@
 import { toText } from '../../../base/bytes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
-import { defaultMove, type Move } from '../schedule/move.ts';
-import type { ReplayCode, Token } from '../schedule/replay-code.ts';
-import { lastRunner, type Run, type Runner, type Strategy } from './runner.ts';
+import { type Move, pickDefaultMove } from '../schedule/move.ts';
+import type { ReplayCode, ReplayMove } from '../schedule/replay-code.ts';
+import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
 
 /** Thrown when a replay code asks for a step that none of the test's callers can take at that point. */
 export class ScheduleMismatch extends RangeError {
@@ -17,45 +17,46 @@ export class ScheduleMismatch extends RangeError {
 }
 
 /** @throws ScheduleMismatch if the replay code asks for a step that the callers can't make */
-export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode): Promise<Run> {
-  const isMentioned = (caller: number) =>
-    tokens.some((token) => 'caller' in token && token.caller === caller);
-  const callers = runner.everyone.callers.filter((caller) => !omitsOthers || isMentioned(caller));
-  for (let plan = tokens; ; ) {
-    const strategy = new Replay(runner, plan);
+export async function replay(runner: Runner, { moves, omitsOtherCallers }: ReplayCode): Promise<Run> {
+  const isMentioned = (caller: number) => moves.some((token) => 'caller' in token && token.caller === caller);
+  const callers = runner.allCallersScope.callers.filter(
+    (caller) => !omitsOtherCallers || isMentioned(caller),
+  );
+  for (let plan = moves; ; ) {
+    const strategy = new ReplayStrategy(runner, plan);
     const run = await runner.run(
       { callers, othersFollow: false, memory: 'shared', mayOvertake: true },
       strategy,
       'report',
     );
     if (strategy.mismatchReason === undefined) return run;
-    if (strategy.lateSleeper === undefined) throw new ScheduleMismatch(strategy.mismatchReason);
+    if (strategy.lateSleepingCaller === undefined) throw new ScheduleMismatch(strategy.mismatchReason);
     // In replay codes from tidelock 0.1, a caller that begins by sleeping is started implicitly at time 0.
-    plan = [{ kind: 'start', caller: strategy.lateSleeper }, ...plan];
+    plan = [{ kind: 'start', caller: strategy.lateSleepingCaller }, ...plan];
   }
 }
 
-class Replay implements Strategy {
+class ReplayStrategy implements Strategy {
   /** Explains why the replay code can't be followed, if it asks for a step that the callers can't make. */
   mismatchReason: string | undefined;
   /** A caller that was started after time had passed, and then had nothing to run because it was sleeping. */
-  lateSleeper: number | undefined;
+  lateSleepingCaller: number | undefined;
   readonly #runner: Runner;
-  readonly #tokens: readonly Token[];
-  #at = 0;
+  readonly #replayMoves: readonly ReplayMove[];
+  #nextMoveIndex = 0;
 
-  constructor(runner: Runner, tokens: readonly Token[]) {
+  constructor(runner: Runner, tokens: readonly ReplayMove[]) {
     this.#runner = runner;
-    this.#tokens = tokens;
+    this.#replayMoves = tokens;
   }
 
   choose(moves: readonly Move[], execution: Execution): Move | undefined {
-    const token = this.#tokens[this.#at];
+    const token = this.#replayMoves[this.#nextMoveIndex];
     if (token === undefined || this.mismatchReason !== undefined)
-      return defaultMove(moves, lastRunner(execution.moves));
+      return pickDefaultMove(moves, lastCallerOf(execution.moves));
     if (token.kind === 'step' && execution.actors[token.caller]?.hasStarted === false)
       return { kind: 'start', caller: token.caller };
-    this.#at++;
+    this.#nextMoveIndex++;
     const move = this.#toMove(token, execution);
     if (typeof move !== 'string') return move;
     this.mismatchReason = move;
@@ -65,11 +66,11 @@ class Replay implements Strategy {
   /**
    * Converts a token of the replay code to a move, or returns a string that explains why that move is impossible now.
    */
-  #toMove(token: Token, { actors, events, moves, nowMs }: Execution): Move | string {
-    const { host, stage } = this.#runner.sandbox;
+  #toMove(token: ReplayMove, { actors, events, moves, nowMs }: Execution): Move | string {
+    const { host, runtime } = this.#runner.sandbox;
     if (token.kind === 'wait') return token;
     if (token.kind === 'expiry') {
-      const place = host.server.expiring.find(({ key }) => toText(key) === token.key);
+      const place = host.server.keysWithTtl.find(({ key }) => toText(key) === token.key);
       return place === undefined
         ? `no key ${token.key} can expire at this point`
         : { kind: 'expiry', ...place };
@@ -78,11 +79,12 @@ class Replay implements Strategy {
     const name = `caller ${callerLetter(token.caller)}`;
     if (actor === undefined) return `there is no ${name}`;
     if (token.kind === 'start') return actor.hasStarted ? `${name} has already started` : token;
-    if (token.kind === 'crash' || token.choice < actor.ready.length) return token;
+    if (token.kind === 'crash' || token.operationIndex < actor.readyOperations.length) return token;
     if (actor.isFinished) return `${name} has already finished after step ${events.length}`;
-    const isStartedHere = moves.at(-1)?.kind === 'start' && this.#tokens[this.#at - 2]?.kind !== 'start';
-    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleeper = token.caller;
-    const sleepsMs = stage.clock.wakesAtMs(actor) - nowMs;
+    const isStartedHere =
+      moves.at(-1)?.kind === 'start' && this.#replayMoves[this.#nextMoveIndex - 2]?.kind !== 'start';
+    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleepingCaller = token.caller;
+    const sleepsMs = runtime.clock.wakesAtMs(actor) - nowMs;
     const advice = Number.isFinite(sleepsMs) ? `, because it is asleep: let time pass with +${sleepsMs}` : '';
     return `${name} has nothing to run after step ${events.length}${advice}`;
   }

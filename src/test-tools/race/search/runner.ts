@@ -1,10 +1,10 @@
 /** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
 import { type CallResult, describeThrown } from '../check/call-result.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
-import { RandomNames } from '../check/random-names.ts';
+import { RandomIdMasker } from '../check/random-names.ts';
 import type { Match, SerialOutcomes } from '../check/serial-outcomes.ts';
 import { maskDatabaseTimes } from '../check/timestamps.ts';
-import { UnstableParts } from '../check/unstable-parts.ts';
+import { NondeterminismMasker } from '../check/unstable-parts.ts';
 import { type CallOutcome, callerLetter, type Footprint, type Write } from '../runtime/actor.ts';
 import { cleanUp } from '../schedule/clean-up.ts';
 import {
@@ -14,20 +14,20 @@ import {
   MAX_MOVES,
   type TraceEvent,
 } from '../schedule/execution.ts';
-import { defaultMove, type Move, moveId, runner } from '../schedule/move.ts';
+import { callerOfMove, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Budget } from './budget.ts';
 import { Contention } from './contention.ts';
-import { Failures } from './failures.ts';
+import { CallerFailures } from './failures.ts';
 import { describeActor } from './state-key.ts';
 
 /** The user's callers, hooks and invariants, in the form that the runner calls them. */
 export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
-  readonly twins: readonly number[];
+  readonly firstIdenticalCallers: readonly number[];
   readonly sharesMemory: boolean;
   /** Whether a complete search must try every order of the callers' code, without a preemption bound. */
-  readonly needsAllOrders: boolean;
+  readonly needsAllInterleavings: boolean;
   readonly hasSetup: boolean;
   /** Runs the user's `setup` hook, and instruments the methods in the `steps` option. */
   prepare(): Promise<void>;
@@ -48,7 +48,7 @@ export interface Scope extends Assumptions {
 }
 
 /** Callers in one process share their variables, and the queues of their connections. */
-export const ONE_PROCESS: Assumptions = { memory: 'shared', mayOvertake: false };
+export const SINGLE_PROCESS_ASSUMPTIONS: Assumptions = { memory: 'shared', mayOvertake: false };
 
 export type Problem =
   | {
@@ -68,7 +68,7 @@ export interface Run {
   readonly moves: readonly Move[];
   readonly events: readonly TraceEvent[];
   /** How each caller ended. Undefined for callers that didn't finish, or crashed. */
-  readonly endings: readonly (CallOutcome | undefined)[];
+  readonly callOutcomes: readonly (CallOutcome | undefined)[];
   /**
    * One entry per move, describing what the caller that moved was about to do next. Empty if the run's `detail` is
    * `none`.
@@ -79,13 +79,13 @@ export interface Run {
   /** The outcomes that the strategy asked for on the way, by the number of moves before them. */
   readonly earlyOutcomes: ReadonlyMap<number, Outcome>;
   readonly problem: Problem | undefined;
-  readonly overtakenAfter: ReadonlySet<number>;
+  readonly overtakenMoveIndexes: ReadonlySet<number>;
   readonly hasWaitedBetweenCalls: boolean;
   /** The names of the operations that each caller sent when it started. */
-  readonly batches: ReadonlyMap<number, readonly string[]>;
+  readonly startBatchByCaller: ReadonlyMap<number, readonly string[]>;
   readonly writes: readonly Write[];
   /** The delays of each caller's timers. */
-  readonly delays: readonly (readonly number[])[];
+  readonly timerDelaysMs: readonly (readonly number[])[];
 }
 
 /** A run that only passed the default check because of a guess. */
@@ -105,7 +105,7 @@ export interface LogEntry {
  * How much a run records. `log` records enough to compare the run with another one, and `report` adds everything that a
  * report needs.
  */
-export type Detail = 'none' | 'log' | 'report';
+export type RecordingLevel = 'none' | 'log' | 'report';
 
 export interface Strategy {
   /** Picks the next move from the possible `moves`, or returns undefined to end the schedule. */
@@ -119,29 +119,29 @@ export interface Strategy {
  * Thrown to restart the search after a run has discovered something new to intercept, such as a shared client or an
  * async method. Earlier results are then out of date.
  */
-export class Restart extends Error {}
+export class RestartSearch extends Error {}
 
 export class Runner {
   readonly sandbox: Sandbox;
   readonly scenario: Scenario;
   readonly budget: Budget;
   readonly contention = new Contention();
-  readonly randomNames = new RandomNames();
-  readonly unstableParts = new UnstableParts();
-  readonly failures = new Failures();
+  readonly randomNames = new RandomIdMasker();
+  readonly unstableParts = new NondeterminismMasker();
+  readonly callerFailures = new CallerFailures();
   /** The names of the operations that each caller sends at its start if it is the first to start. */
   readonly firstBatches = new Map<number, readonly string[]>();
-  excused: ExcusedRun | undefined;
+  excusedRun: ExcusedRun | undefined;
   /** Whether a caller has changed anything, in any schedule. */
   hasWritten = false;
   /** Whether the application has been seen to rely on the order of a shared connection (see one-connection.ts). */
-  needsOneConnection = false;
+  needsSharedConnectionOrder = false;
   /** A warning, set if later schedules skipped an operation of the first one, for example because of a cache in memory. */
   skippedWork: string | undefined;
   /** How long the longest schedule has lasted on the virtual clock. */
-  longestMs = 0;
+  longestScheduleMs = 0;
   /** The total number of caller runs, over all schedules. */
-  callerRuns = 0;
+  callerRunCount = 0;
   /** Whether the callers may share variables. It becomes true if they are seen to, whatever the options say. */
   sharesMemory: boolean;
   /** Describes each caller's result, if the default check couldn't look inside it. */
@@ -151,7 +151,7 @@ export class Runner {
   /** If set, this function provides each schedule's data, and `setup` isn't called any more. */
   setupData: (() => void) | undefined;
   /** The very first run, even if it was discarded. */
-  first: Run | undefined;
+  firstRun: Run | undefined;
 
   constructor(sandbox: Sandbox, scenario: Scenario, budget: Budget) {
     this.sandbox = sandbox;
@@ -161,8 +161,8 @@ export class Runner {
   }
 
   /** Returns a runner with a full budget, for a new search in which the clock starts at another time. */
-  startAgainAt(startMs: number): Runner {
-    this.sandbox.stage.startMs = startMs;
+  withStartTime(startMs: number): Runner {
+    this.sandbox.runtime.startMs = startMs;
     this.budget.refill();
     const { skippedWork, setupData, firstSetupData } = this;
     const runner = new Runner(this.sandbox, this.scenario, this.budget);
@@ -173,9 +173,10 @@ export class Runner {
     return this.scenario.always === undefined && this.scenario.finally === undefined;
   }
 
-  get everyone(): Scope {
+  get allCallersScope(): Scope {
     const callers = this.scenario.callers.flatMap(({ role }, index) => (role === 'client' ? [index] : []));
-    if (this.needsOneConnection) return { callers, othersFollow: false, ...ONE_PROCESS };
+    if (this.needsSharedConnectionOrder)
+      return { callers, othersFollow: false, ...SINGLE_PROCESS_ASSUMPTIONS };
     return {
       callers,
       othersFollow: false,
@@ -185,13 +186,14 @@ export class Runner {
   }
 
   async #captureOutcome(execution: Execution): Promise<Outcome> {
-    for (const { ending, index } of execution.actors) {
-      const part = ending?.kind === 'returned' ? (ending.value as CallResult).opaquePart : undefined;
+    for (const { callOutcome, index } of execution.actors) {
+      const part =
+        callOutcome?.kind === 'returned' ? (callOutcome.value as CallResult).uncomparablePart : undefined;
       if (part !== undefined) this.opaqueResults.set(index, part);
     }
-    const { stage, databases } = this.sandbox;
+    const { runtime, databases } = this.sandbox;
     const outcome = await captureOutcome(execution, this.sandbox, this.scenario.refused);
-    return this.unstableParts.mask(databases.isEmpty ? outcome : maskDatabaseTimes(outcome, stage.startMs));
+    return this.unstableParts.mask(databases.isEmpty ? outcome : maskDatabaseTimes(outcome, runtime.startMs));
   }
 
   /**
@@ -199,70 +201,75 @@ export class Runner {
    * words in its outcome are random.
    * @throws Restart if the run discovered something new to intercept, so that the search must start again
    */
-  async run(scope: Scope, strategy: Strategy, detail: Detail = 'none'): Promise<Run> {
+  async run(scope: Scope, strategy: Strategy, detail: RecordingLevel = 'none'): Promise<Run> {
     const { randomNames } = this;
     const run = await this.#runOnce(scope, strategy, detail);
-    const { hasDrawnRandom } = this.sandbox.stage;
+    const { hasUsedRandom } = this.sandbox.runtime;
     const hasNewWords = () => randomNames.hasNewWords(listOutcomes(run));
-    if (hasDrawnRandom && hasNewWords()) await this.#learnNames(run, { isReseeded: true });
-    if ((hasDrawnRandom || randomNames.isInUse) && hasNewWords())
-      await this.#learnNames(run, { isReseeded: false });
+    if (hasUsedRandom && hasNewWords()) await this.#detectRandomNames(run, { isReseeded: true });
+    if ((hasUsedRandom || randomNames.isInUse) && hasNewWords())
+      await this.#detectRandomNames(run, { isReseeded: false });
     const earlyOutcomes = new Map([...run.earlyOutcomes].map(([at, each]) => [at, randomNames.mask(each)]));
     return { ...run, earlyOutcomes, outcome: run.outcome && randomNames.mask(run.outcome) };
   }
 
-  async #learnNames(run: Run, { isReseeded }: { readonly isReseeded: boolean }): Promise<void> {
+  async #detectRandomNames(run: Run, { isReseeded }: { readonly isReseeded: boolean }): Promise<void> {
     const wantsOutcome = ({ moves }: Execution) => run.earlyOutcomes.has(moves.length);
-    const scope = isReseeded ? { ...run.scope, reseedWith: run.delays } : run.scope;
+    const scope = isReseeded ? { ...run.scope, reseedWith: run.timerDelaysMs } : run.scope;
     const again = await this.#runOnce(scope, { ...followPlan(run.moves), wantsOutcome }, 'none');
     // If other numbers have led the callers down another path, the two runs can't be compared.
-    if (isReseeded && listNames(run) !== listNames(again)) return;
+    if (isReseeded && joinEventNames(run) !== joinEventNames(again)) return;
     this.randomNames.learn(listOutcomes(run), listOutcomes(again), { isReseeded });
   }
 
-  async #runOnce(scope: Scope, strategy: Strategy, detail: Detail): Promise<Run> {
-    const { stage, host, databases } = this.sandbox;
-    const { opened } = host;
-    stage.beginSchedule(detail === 'report');
+  async #runOnce(scope: Scope, strategy: Strategy, detail: RecordingLevel): Promise<Run> {
+    const { runtime, host, databases } = this.sandbox;
+    const { openedConnectionCount } = host;
+    runtime.beginSchedule(detail === 'report');
     host.server.reset();
     await databases.restore();
     if (this.setupData === undefined) await this.scenario.prepare();
     else this.setupData();
-    if (this.first === undefined) this.firstSetupData = host.server.copyData();
+    if (this.firstRun === undefined) this.firstSetupData = host.server.snapshotData();
     await databases.readBaselines();
     host.server.replicate();
     const execution = new Execution(this.sandbox, this.scenario, scope);
-    stage.onSynchronousStep = (step) => {
+    runtime.onSynchronousStep = (step) => {
       execution.events.push(step);
       this.contention.record(step.actor.index, step.footprint);
       // A synchronous query is part of the caller's code, so the data behaves like a shared variable.
-      stage.hasLearned ||= !this.sharesMemory;
+      runtime.hasLearned ||= !this.sharesMemory;
       this.sharesMemory = true;
     };
     let run: Run;
     try {
-      run = await this.#play(execution, scope, strategy, detail);
+      run = await this.#runMoves(execution, scope, strategy, detail);
     } finally {
       await cleanUp(this.sandbox, execution.actors);
     }
-    this.budget.spend(execution, host.opened - opened);
-    this.callerRuns += execution.actors.filter(({ hasStarted }) => hasStarted).length;
+    this.budget.spend(execution, host.openedConnectionCount - openedConnectionCount);
+    this.callerRunCount += execution.actors.filter(({ hasStarted }) => hasStarted).length;
     // IDs can't be learned from the very first run, which may initialise things.
-    stage.hasLearned ||= this.first === undefined && stage.hasDrawnRandom && this.usesDefaultCheck;
+    runtime.hasLearned ||= this.firstRun === undefined && runtime.hasUsedRandom && this.usesDefaultCheck;
     // A driver that the application loads on first use has no hooks yet.
-    if (this.first === undefined) this.sandbox.hookClients();
-    this.first ??= run;
-    this.sandbox.controlEscapedRequests();
-    if (!stage.hasLearned) return run;
-    this.sandbox.io.forgetUncontrolled();
-    throw new Restart();
+    if (this.firstRun === undefined) this.sandbox.hookClients();
+    this.firstRun ??= run;
+    this.sandbox.interceptEscapedRequests();
+    if (!runtime.hasLearned) return run;
+    this.sandbox.io.clearUncontrolled();
+    throw new RestartSearch();
   }
 
-  async #play(execution: Execution, scope: Scope, strategy: Strategy, detail: Detail): Promise<Run> {
+  async #runMoves(
+    execution: Execution,
+    scope: Scope,
+    strategy: Strategy,
+    detail: RecordingLevel,
+  ): Promise<Run> {
     const { actors, moves, events } = execution;
     const log: LogEntry[] = [];
     const earlyOutcomes = new Map<number, Outcome>();
-    const batches = new Map<number, readonly string[]>();
+    const startBatchByCaller = new Map<number, readonly string[]>();
     const { server } = this.sandbox.host;
     const { writes: writesBefore } = server;
     await execution.startBackgroundCallers();
@@ -270,17 +277,18 @@ export class Runner {
     while (problem === undefined) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      problem = this.#checkAlways();
+      problem = this.#checkAlwaysInvariant();
       if (move === undefined || problem !== undefined) break;
       if (strategy.wantsOutcome?.(execution))
         earlyOutcomes.set(moves.length, await this.#captureOutcome(execution));
-      const footprint = await execution.make(move);
+      const footprint = await execution.makeMove(move);
       if (move.kind === 'step') this.contention.record(move.caller, footprint);
       strategy.observe?.(move, footprint);
-      const actor = actors[runner(move) ?? -1];
+      const actor = actors[callerOfMove(move) ?? -1];
       if (move.kind === 'start') {
-        batches.set(move.caller, actor?.pending.map(({ name }) => name) ?? []);
-        if (batches.size === 1) this.firstBatches.set(move.caller, batches.get(move.caller) ?? []);
+        startBatchByCaller.set(move.caller, actor?.pending.map(({ name }) => name) ?? []);
+        if (startBatchByCaller.size === 1)
+          this.firstBatches.set(move.caller, startBatchByCaller.get(move.caller) ?? []);
       }
       if (actor !== undefined && detail !== 'none')
         log.push({
@@ -289,25 +297,20 @@ export class Runner {
           values: describeActor(actor, true),
         });
     }
-    const endings = actors.map(({ ending, hasCrashed }) => (hasCrashed ? undefined : ending));
+    const callOutcomes = actors.map(({ callOutcome, hasCrashed }) => (hasCrashed ? undefined : callOutcome));
     const writes = actors.flatMap((actor) => actor.writes);
-    this.failures.record(actors);
-    this.longestMs = Math.max(this.longestMs, execution.nowMs);
-    this.hasWritten ||= writes.length + server.messages.length > 0 || server.writes > writesBefore;
-    const { overtakenAfter, hasWaitedBetweenCalls } = execution;
-    const trace = { scope, moves, events: events.map(freeze), endings, log, overtakenAfter, batches, writes };
-    const run = {
-      ...trace,
-      hasWaitedBetweenCalls,
-      delays: actors.map(({ delays }) => delays),
-      earlyOutcomes,
-      outcome: undefined,
-      problem,
-    };
-    return problem === undefined ? { ...run, ...(await this.#checkEnd(execution, run)) } : run;
+    this.callerFailures.record(actors);
+    this.longestScheduleMs = Math.max(this.longestScheduleMs, execution.nowMs);
+    this.hasWritten ||= writes.length + server.publishedMessages.length > 0 || server.writes > writesBefore;
+    const { overtakenMoveIndexes, hasWaitedBetweenCalls } = execution;
+    const trace = { scope, moves, events: events.map(snapshotEvent), log, overtakenMoveIndexes, writes };
+    const timerDelaysMs = actors.map((actor) => actor.timerDelaysMs);
+    const calls = { callOutcomes, startBatchByCaller, hasWaitedBetweenCalls, timerDelaysMs };
+    const run = { ...trace, ...calls, earlyOutcomes, outcome: undefined, problem };
+    return problem === undefined ? { ...run, ...(await this.#checkFinalState(execution, run)) } : run;
   }
 
-  #checkAlways(): Problem | undefined {
+  #checkAlwaysInvariant(): Problem | undefined {
     try {
       return this.scenario.always?.() === false
         ? { kind: 'invariant', name: 'always', error: undefined }
@@ -317,26 +320,29 @@ export class Runner {
     }
   }
 
-  async #checkEnd(execution: Execution, { endings, scope }: Run): Promise<Partial<Run>> {
-    for (const { role, ending, index } of execution.actors)
-      if (role === 'background' && ending?.kind === 'threw')
-        throw new Error(`Background caller ${callerLetter(index)} throws ${describeThrown(ending.error)}`, {
-          cause: ending.error,
-        });
+  async #checkFinalState(execution: Execution, { callOutcomes, scope }: Run): Promise<Partial<Run>> {
+    for (const { role, callOutcome, index } of execution.actors)
+      if (role === 'background' && callOutcome?.kind === 'threw')
+        throw new Error(
+          `Background caller ${callerLetter(index)} throws ${describeThrown(callOutcome.error)}`,
+          {
+            cause: callOutcome.error,
+          },
+        );
     const victim = execution.actors.find(
-      ({ deadlock, ending }) => deadlock !== undefined && ending?.kind === 'threw',
+      ({ deadlock, callOutcome: ending }) => deadlock !== undefined && ending?.kind === 'threw',
     );
     if (victim !== undefined)
       return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlock } };
-    const stuck = execution.running.filter(({ role }) => role === 'client').map(({ index }) => index);
+    const stuck = execution.runningActors.filter(({ role }) => role === 'client').map(({ index }) => index);
     // Stuck callers are only a problem if every caller took part in the run. Otherwise they may just be waiting for a
     // caller that was left out.
     if (stuck.length > 0)
-      return omitsCallers(scope, this.everyone) ? {} : { problem: { kind: 'stuck', callers: stuck } };
+      return omitsCallers(scope, this.allCallersScope) ? {} : { problem: { kind: 'stuck', callers: stuck } };
     if (this.usesDefaultCheck) return { outcome: await this.#captureOutcome(execution) };
     await this.sandbox.databases.readChanges();
-    const results = this.everyone.callers.map((caller) => {
-      const ending = endings[caller];
+    const results = this.allCallersScope.callers.map((caller) => {
+      const ending = callOutcomes[caller];
       return ending?.kind === 'returned' ? (ending.value as CallResult).value : undefined;
     });
     const verdict = await this.scenario.finally?.(results);
@@ -355,7 +361,7 @@ function listOutcomes({ earlyOutcomes, outcome }: Run): readonly Outcome[] {
   return [...earlyOutcomes.values(), ...(outcome === undefined ? [] : [outcome])];
 }
 
-function listNames({ events }: Run): string {
+function joinEventNames({ events }: Run): string {
   return events.map((event) => (event.kind === 'step' ? event.operations[0]?.name : event.kind)).join();
 }
 
@@ -364,7 +370,7 @@ export function omitsCallers(scope: Scope, everyone: Scope): boolean {
 }
 
 /** Copies a step that is still blocked, because cleanup may complete it and change the report. */
-function freeze(event: TraceEvent): TraceEvent {
+function snapshotEvent(event: TraceEvent): TraceEvent {
   return event.kind === 'step' && event.reply === undefined ? { ...event } : event;
 }
 
@@ -377,13 +383,13 @@ function possibleMoves(execution: Execution, { callers, othersFollow }: Scope): 
   const own = isOthersTurn
     ? []
     : moves.filter((move) => move.kind !== 'start' || callers.includes(move.caller));
-  if (defaultMove(own, undefined) !== undefined) return own;
-  const next = defaultMove(moves, lastRunner(execution.moves));
+  if (pickDefaultMove(own, undefined) !== undefined) return own;
+  const next = pickDefaultMove(moves, lastCallerOf(execution.moves));
   return next === undefined ? [] : [next];
 }
 
-export function lastRunner(moves: readonly Move[]): number | undefined {
-  return runner(moves.findLast((move) => runner(move) !== undefined));
+export function lastCallerOf(moves: readonly Move[]): number | undefined {
+  return callerOfMove(moves.findLast((move) => callerOfMove(move) !== undefined));
 }
 
 /**
@@ -396,14 +402,14 @@ export function followPlan(plan: readonly Move[]): Strategy {
     choose(moves, execution) {
       for (; at < plan.length; at++) {
         const planned = plan[at] as Move;
-        const start = moves.find((move) => move.kind === 'start' && move.caller === runner(planned));
+        const start = moves.find((move) => move.kind === 'start' && move.caller === callerOfMove(planned));
         if (start !== undefined && planned.kind === 'step') return start;
         const move = moves.find((each) => moveId(each) === moveId(planned));
         if (move === undefined) continue;
         at++;
         return move;
       }
-      return defaultMove(moves, lastRunner(execution.moves));
+      return pickDefaultMove(moves, lastCallerOf(execution.moves));
     },
   };
 }

@@ -1,15 +1,15 @@
 /** Shrinks a failing schedule to fewer callers, context switches and faults, as long as it fails in the same way. */
-import { isFault, type Move, runner } from '../schedule/move.ts';
+import { callerOfMove, isFault, type Move } from '../schedule/move.ts';
 import type { Run, Scope } from './runner.ts';
 
 /** The maximum number of schedules to run while shrinking. */
 const MAX_ATTEMPTS = 150;
 
 /** Runs a planned schedule, skipping moves that aren't possible, and checks the result. */
-export type Attempt = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
+export type PlanRunner = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
 
 /** Shrinks a failing run by removing the callers that aren't needed to reproduce the race. */
-export async function dropCallers(failure: Run, everyone: Scope, attempt: Attempt): Promise<Run> {
+export async function dropCallers(failure: Run, everyone: Scope, attempt: PlanRunner): Promise<Run> {
   let best = failure;
   const tryOnly = async (callers: readonly number[]): Promise<void> => {
     const scope = { ...best.scope, callers, othersFollow: false };
@@ -31,13 +31,20 @@ export async function dropCallers(failure: Run, everyone: Scope, attempt: Attemp
 }
 
 /** Removes faults and context switches from a failing schedule, by moving each caller's steps together. */
-export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () => boolean): Promise<Run> {
+export async function removeContextSwitches(
+  failure: Run,
+  attempt: PlanRunner,
+  isLate: () => boolean,
+): Promise<Run> {
   let best = failure;
   for (let attempts = 0, at = 0; attempts < MAX_ATTEMPTS && at < best.moves.length && !isLate(); at++)
-    for (const plan of simplerPlans(best.moves, at)) {
+    for (const plan of listSimplerPlans(best.moves, at)) {
       attempts++;
       const run = await attempt(best.scope, plan);
-      if (run.problem?.kind !== best.problem?.kind || complexity(run.moves) >= complexity(best.moves))
+      if (
+        run.problem?.kind !== best.problem?.kind ||
+        countSwitchesAndFaults(run.moves) >= countSwitchesAndFaults(best.moves)
+      )
         continue;
       best = run;
       at = -1;
@@ -50,10 +57,10 @@ export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () 
  * Returns simpler variants of a schedule. If the move at index `at` is a fault, it is removed. Otherwise the
  * consecutive steps that start there are merged with the same caller's later steps.
  */
-function simplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
+function listSimplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
   const move = moves[at] as Move;
   if (isFault(move)) return [moves.toSpliced(at, 1)];
-  const isOwn = (each: Move | undefined): boolean => runner(each) === runner(move);
+  const isOwn = (each: Move | undefined): boolean => callerOfMove(each) === callerOfMove(move);
   if (at > 0 && isOwn(moves[at - 1])) return [];
   const end = endOfBlock(moves, at);
   const next = moves.findIndex((each, index) => index >= end && isOwn(each));
@@ -70,12 +77,13 @@ function simplerPlans(moves: readonly Move[], at: number): readonly (readonly Mo
 
 function endOfBlock(moves: readonly Move[], from: number): number {
   let end = from;
-  while (end < moves.length && runner(moves[end]) === runner(moves[from])) end++;
+  while (end < moves.length && callerOfMove(moves[end]) === callerOfMove(moves[from])) end++;
   return end;
 }
 
 /** The number of context switches and faults. */
-function complexity(moves: readonly Move[]): number {
-  return moves.filter((move, at) => isFault(move) || (at > 0 && runner(move) !== runner(moves[at - 1])))
-    .length;
+function countSwitchesAndFaults(moves: readonly Move[]): number {
+  return moves.filter(
+    (move, at) => isFault(move) || (at > 0 && callerOfMove(move) !== callerOfMove(moves[at - 1])),
+  ).length;
 }

@@ -8,13 +8,13 @@
  * A code without a time is replayed at the present and, if nothing fails then, at a fixed time. A code only contains a
  * time if its failure needs neither of those, but for example a certain weekday.
  */
-import { parseCode, type ReplayCode } from '../schedule/replay-code.ts';
+import { parseReplayCode, type ReplayCode } from '../schedule/replay-code.ts';
 import type { Explorer } from './explorer.ts';
 import { ScheduleMismatch } from './replay.ts';
 import type { Run, Runner } from './runner.ts';
 
 /** Up to tidelock 0.3, every schedule started at this time, so the codes of those versions may depend on it. */
-const FIXED_START_MS = 1_700_000_000_000;
+const LEGACY_START_MS = 1_700_000_000_000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
@@ -25,19 +25,19 @@ const CALENDAR_CYCLE_MS = 10_227 * DAY_MS;
  * Returns the round time at which to search again, if a schedule only fails, or needs a guess, because the clock crosses
  * a boundary while it runs. That time is at most a minute ahead, unless a schedule lasts longer.
  */
-export async function findRoundStart(
+export async function findRoundStartTime(
   explorer: Explorer,
   runner: Runner,
   suspect: Run,
   code: string,
 ): Promise<number | undefined> {
-  const { longestMs, sandbox } = runner;
-  const { startMs } = sandbox.stage;
-  const unitMs = [MINUTE_MS, HOUR_MS].find((each) => longestMs < each) ?? DAY_MS;
+  const { longestScheduleMs, sandbox } = runner;
+  const { startMs } = sandbox.runtime;
+  const unitMs = [MINUTE_MS, HOUR_MS].find((each) => longestScheduleMs < each) ?? DAY_MS;
   const roundMs = Math.ceil(startMs / unitMs) * unitMs;
-  if (longestMs === 0 || roundMs === startMs) return undefined;
+  if (longestScheduleMs === 0 || roundMs === startMs) return undefined;
   const recursAt = async (atMs: number) => {
-    const run = await tryAt(explorer, runner, { ...parseCode(code), startMs: atMs });
+    const run = await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs });
     return run !== undefined && (run.problem !== undefined || run.isExcused);
   };
   // Compare the two times in another year. Otherwise data that expires in between would make a true race vanish.
@@ -55,20 +55,20 @@ async function recursWithFrozenClock(
   { problem }: Run,
   code: string,
 ): Promise<boolean> {
-  const { stage } = runner.sandbox;
-  stage.freezesClock = true;
-  const run = await tryAt(explorer, runner, parseCode(code));
-  stage.freezesClock = false;
+  const { runtime } = runner.sandbox;
+  runtime.freezesClock = true;
+  const run = await tryReplay(explorer, runner, parseReplayCode(code));
+  runtime.freezesClock = false;
   // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
   return problem === undefined ? run?.isExcused === true : run?.problem?.kind === problem.kind;
 }
 
-export async function replayCode(explorer: Explorer, runner: Runner, code: ReplayCode): Promise<Run> {
-  const { stage, host } = runner.sandbox;
-  host.connects.areSteps = code.hasConnectSteps;
-  stage.startMs = code.startMs ?? stage.startMs;
-  const replayInPast = (own: ReplayCode) => tryAt(explorer, runner, { ...own, startMs: FIXED_START_MS });
-  const mayDependOnTime = () => code.startMs === undefined && stage.hasReadDate;
+export async function runReplayCode(explorer: Explorer, runner: Runner, code: ReplayCode): Promise<Run> {
+  const { runtime, host } = runner.sandbox;
+  host.connectSteps.schedulesConnects = code.hasConnectSteps;
+  runtime.startMs = code.startMs ?? runtime.startMs;
+  const replayInPast = (own: ReplayCode) => tryReplay(explorer, runner, { ...own, startMs: LEGACY_START_MS });
+  const mayDependOnTime = () => code.startMs === undefined && runtime.hasReadDate;
   const run = await explorer.replay(code).catch(async (error: unknown) => {
     const old = error instanceof ScheduleMismatch && mayDependOnTime() && (await replayInPast(code));
     return old || Promise.reject(error);
@@ -76,32 +76,33 @@ export async function replayCode(explorer: Explorer, runner: Runner, code: Repla
   if (run.problem !== undefined || !mayDependOnTime()) return run;
   const old = await replayInPast(code);
   // A test that prepares its data for the present may fail in the past even without concurrency.
-  const isRace = old?.problem && !(await replayInPast({ ...code, tokens: [], omitsOthers: false }))?.problem;
+  const isRace =
+    old?.problem && !(await replayInPast({ ...code, moves: [], omitsOtherCallers: false }))?.problem;
   return old && isRace ? old : run;
 }
 
 /** Returns the replay code of a failure, with the start time if the failure depends on it. */
 export async function addStartTime(explorer: Explorer, runner: Runner, code: string): Promise<string> {
-  const { startMs, hasReadDate } = runner.sandbox.stage;
+  const { startMs, hasReadDate } = runner.sandbox.runtime;
   const failsAt = async (atMs: number) =>
-    (await tryAt(explorer, runner, { ...parseCode(code), startMs: atMs }))?.problem !== undefined;
-  if (!hasReadDate || (await failsAt(FIXED_START_MS))) return code;
+    (await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs }))?.problem !== undefined;
+  if (!hasReadDate || (await failsAt(LEGACY_START_MS))) return code;
   // A failure that needs the actual present, as a database's `now()` does, would be lost at a recorded time.
   return (await failsAt(startMs - CALENDAR_CYCLE_MS)) ? `@${startMs}${code}` : code;
 }
 
 /** Returns undefined if the test can't run at that time at all. */
-async function tryAt(
+async function tryReplay(
   explorer: Explorer,
   runner: Runner,
   code: ReplayCode,
 ): Promise<(Run & { readonly isExcused: boolean }) | undefined> {
-  const { stage } = runner.sandbox;
-  const [{ startMs }, { excused }] = [stage, runner];
-  stage.startMs = code.startMs ?? startMs;
+  const { runtime } = runner.sandbox;
+  const [{ startMs }, { excusedRun }] = [runtime, runner];
+  runtime.startMs = code.startMs ?? startMs;
   const run = await explorer.replay(code).catch(() => undefined);
-  const isExcused = runner.excused !== undefined;
-  stage.startMs = startMs;
-  runner.excused = excused;
+  const isExcused = runner.excusedRun !== undefined;
+  runtime.startMs = startMs;
+  runner.excusedRun = excusedRun;
   return run && { ...run, isExcused };
 }

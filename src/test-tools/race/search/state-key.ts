@@ -4,7 +4,7 @@
  */
 import { describeCallOutcome } from '../check/call-result.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
-import { maskPresent } from '../runtime/value-text.ts';
+import { maskCurrentTimestamps } from '../runtime/value-text.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
 
@@ -13,46 +13,49 @@ import { type Move, moveId } from '../schedule/move.ts';
  * the whole history.
  */
 export class HistoryTable {
-  readonly #numbers = new Map<string, number>();
+  readonly #idByHistory = new Map<string, number>();
 
   number(history: string): number {
-    const known = this.#numbers.get(history);
+    const known = this.#idByHistory.get(history);
     if (known !== undefined) return known;
-    this.#numbers.set(history, this.#numbers.size + 1);
-    return this.#numbers.size;
+    this.#idByHistory.set(history, this.#idByHistory.size + 1);
+    return this.#idByHistory.size;
   }
 }
 
 /** Describes a caller's pending operations and result, with or without their values. */
-export function describeActor({ pending, ending, role, hasCrashed }: Actor, withValues: boolean): string {
+export function describeActor(
+  { pending, callOutcome, role, hasCrashed }: Actor,
+  withValues: boolean,
+): string {
   if (hasCrashed) return 'has crashed';
   const parts = pending.map((each) => (withValues ? each.describe() : each.name));
-  if (ending !== undefined && role === 'client')
-    parts.push(withValues ? describeCallOutcome(ending) : ending.kind);
-  return maskPresent(parts.join('; ')) || 'waits';
+  if (callOutcome !== undefined && role === 'client')
+    parts.push(withValues ? describeCallOutcome(callOutcome) : callOutcome.kind);
+  return maskCurrentTimestamps(parts.join('; ')) || 'waits';
 }
 
 export class StateKey {
   readonly #table: HistoryTable;
   readonly #execution: Execution;
   readonly #usesValues: boolean;
-  readonly #histories: number[];
+  readonly #historyIds: number[];
   readonly #lastWrites = new Map<string, number>();
   /**
    * Identifies the last move that can affect every caller, such as advancing the clock, by its number in
    * `HistoryTable`. All later steps depend on that move.
    */
-  #barrier = 0;
+  #lastGlobalMoveId = 0;
 
   constructor(table: HistoryTable, execution: Execution, usesValues: boolean) {
     this.#table = table;
     this.#execution = execution;
     this.#usesValues = usesValues;
-    this.#histories = execution.actors.map(() => 0);
+    this.#historyIds = execution.actors.map(() => 0);
   }
 
   get value(): string {
-    return `${this.#histories} ${this.#barrier} ${this.#execution.pinned}`;
+    return `${this.#historyIds} ${this.#lastGlobalMoveId} ${this.#execution.pinnedCaller}`;
   }
 
   /** Records a move, and returns a description of what the affected callers do next. */
@@ -60,15 +63,15 @@ export class StateKey {
     const { actors } = this.#execution;
     if (footprint.isGlobal || !('caller' in move)) {
       const reaction = actors.map((actor) => describeActor(actor, this.#usesValues)).join(' | ');
-      this.#barrier = this.#table.number(`${this.value} ${moveId(move)} ${reaction}`);
+      this.#lastGlobalMoveId = this.#table.number(`${this.value} ${moveId(move)} ${reaction}`);
       return reaction;
     }
     const reaction = describeActor(actors[move.caller] as Actor, this.#usesValues);
     const seen = [...footprint.reads, ...footprint.writes].map((name) => this.#lastWrites.get(name) ?? 0);
     const history = this.#table.number(
-      `${this.#histories[move.caller]} ${this.#barrier} ${moveId(move)} ${seen} ${reaction}`,
+      `${this.#historyIds[move.caller]} ${this.#lastGlobalMoveId} ${moveId(move)} ${seen} ${reaction}`,
     );
-    this.#histories[move.caller] = history;
+    this.#historyIds[move.caller] = history;
     for (const name of footprint.writes) this.#lastWrites.set(name, history);
     return reaction;
   }

@@ -5,10 +5,10 @@
  * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
  */
 import type { Access, Actor, CallStack, Step } from '../runtime/actor.ts';
-import type { Stage } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
 import { isThenable } from '../runtime/value-text.ts';
 import {
-  type CallText,
+  type CallDescription,
   changedNothing,
   describeError,
   describeResult,
@@ -22,12 +22,12 @@ import {
  */
 export const STEPS_RESOURCE = 'databases and `steps`';
 
-const CRASHED = 'the caller has crashed';
+const CRASHED_MESSAGE = 'the caller has crashed';
 
 export interface CallOptions {
   readonly name: string;
   readonly lane: object;
-  readonly text: CallText;
+  readonly description: CallDescription;
   /** Whether the lane may serve several calls at once. A single database connection doesn't. */
   readonly isUnordered: boolean;
   readonly store: Access['store'];
@@ -42,10 +42,10 @@ export interface CallOptions {
   readonly summarize?: ((result: unknown) => unknown) | undefined;
 }
 
-export class HeldCall {
+export class ScheduledCall {
   /** Resolves or rejects with the result of the real call, once the scheduler has let that call run. */
   readonly promise: Promise<unknown>;
-  readonly #stage: Stage;
+  readonly #runtime: RaceRuntime;
   readonly #actor: Actor;
   readonly #options: CallOptions;
   readonly #stack: CallStack | undefined;
@@ -54,65 +54,66 @@ export class HeldCall {
   #hasReturned = false;
   #returnsPromise = false;
 
-  constructor(stage: Stage, actor: Actor, terms: CallOptions) {
-    this.#stage = stage;
+  constructor(stage: RaceRuntime, actor: Actor, terms: CallOptions) {
+    this.#runtime = stage;
     this.#actor = actor;
     this.#options = terms;
     this.#stack = terms.stack ?? stage.captureStack();
     this.promise = new Promise((resolve) => {
-      this.#hold(terms.name, terms.text.text, (step) => resolve(this.#invoke(step)));
+      this.#enqueueOperation(terms.name, terms.description.text, (step) => resolve(this.#invoke(step)));
     });
   }
 
-  #hold(name: string, text: string, proceed: (step: Step) => void): void {
-    const { lane, isUnordered, store, args, text: call } = this.#options;
-    this.#actor.hold({
+  #enqueueOperation(name: string, text: string, proceed: (step: Step) => void): void {
+    const { lane, isUnordered, store, args, description: call } = this.#options;
+    this.#actor.addPending({
       kind: 'call',
       lane,
       isUnordered,
-      sentOn: store === 'database' && !isUnordered ? this.#stage.enqueue(lane) : undefined,
+      sharedQueuePosition:
+        store === 'database' && !isUnordered ? this.#runtime.takeQueuePosition(lane) : undefined,
       name,
       access: () => ({ store }),
       stack: this.#stack,
       isReady: () => true,
-      allows: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
+      allowsFault: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
       describe: () => text,
       run: (step) => {
-        this.#begin(step);
+        this.#beginStep(step);
         proceed(step);
       },
     });
   }
 
-  #begin(step: Step): void {
+  #beginStep(step: Step): void {
     this.#step = step;
     this.#lastStep = step;
-    this.#actor.calls.add(step);
-    this.#stage.openCalls++;
+    this.#actor.openCalls.add(step);
+    this.#runtime.openCalls++;
     // Even a SELECT may write, through a function or a view, so every call conflicts with every other.
     step.footprint.writes.add(STEPS_RESOURCE);
     step.footprint.intents.add(STEPS_RESOURCE);
   }
 
-  #end(reply: () => string): void {
+  #finishStep(reply: () => string): void {
     const step = this.#step;
     if (step === undefined) return;
     this.#step = undefined;
     // Format the reply now, because the caller may modify the result before the report is written.
-    const text = this.#stage.isTracing ? reply() : '';
+    const text = this.#runtime.isTracing ? reply() : '';
     step.reply = () => text;
-    this.#actor.calls.delete(step);
-    this.#actor.activity++;
-    this.#stage.openCalls = Math.max(0, this.#stage.openCalls - 1);
-    this.#stage.noteActivity();
+    this.#actor.openCalls.delete(step);
+    this.#actor.activityCount++;
+    this.#runtime.openCalls = Math.max(0, this.#runtime.openCalls - 1);
+    this.#runtime.recordActivity();
   }
 
   async #invoke(step: Step): Promise<unknown> {
-    const { args, text, invoke, onConnection, summarize } = this.#options;
+    const { args, description, invoke, onConnection, summarize } = this.#options;
     const callback = findCallback(args);
     const given = callback === undefined ? args : [...args.slice(0, -1), this.#wrapCallback(callback)];
     try {
-      const result = await this.#stage.run({ actor: this.#actor, isInsideCall: true, step }, () => {
+      const result = await this.#runtime.run({ actor: this.#actor, isInsideCall: true, step }, () => {
         const returned = invoke(given);
         this.#hasReturned = true;
         this.#returnsPromise = isThenable(returned);
@@ -125,27 +126,29 @@ export class HeldCall {
       if (given !== args && !this.#returnsPromise) return result;
       if (isConnection(result)) onConnection?.(result);
       const summary = summarize === undefined ? result : summarize(result);
-      if (given === args) this.#noteWrite(summary);
-      this.#end(() => describeResult(text, summary));
+      if (given === args) this.#recordWrite(summary);
+      this.#finishStep(() => describeResult(description, summary));
       if (step.fault === 'lost reply')
         throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
       return result;
     } catch (error) {
-      this.#end(() => describeError(error));
+      this.#finishStep(() => describeError(error));
       throw error;
     } finally {
       // For a transaction, the step that ends the call is the one that commits.
       const last = this.#lastStep;
       if (last?.isLate && this.#step === undefined && (given === args || this.#returnsPromise))
-        await new Promise<void>((resolve) => this.#stage.replies.deliver(last, resolve));
+        await new Promise<void>((resolve) => this.#runtime.lateReplies.deliver(last, resolve));
       // A crashed caller must not continue, so hold its result until the schedule is over.
       if (this.#actor.hasCrashed && this.#actor.isScheduled)
-        await new Promise<void>((resolve) => this.#hold('resume', '', () => resolve(this.#end(() => ''))));
+        await new Promise<void>((resolve) =>
+          this.#enqueueOperation('resume', '', () => resolve(this.#finishStep(() => ''))),
+        );
     }
   }
 
-  #noteWrite(result: unknown): void {
-    const { text, isWrite } = this.#options.text;
+  #recordWrite(result: unknown): void {
+    const { text, isWrite } = this.#options.description;
     if (!isWrite || changedNothing(result)) return;
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
     this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
@@ -153,29 +156,29 @@ export class HeldCall {
 
   #wrapCallback(callback: Callback): Callback {
     const actor = this.#actor;
-    const { text, onConnection } = this.#options;
+    const { description, onConnection } = this.#options;
     return (...args) => {
       const [error, result] = args;
       const isNodeStyle = error === undefined || error === null;
-      if (isNodeStyle) this.#noteWrite(result);
-      this.#end(() => (isNodeStyle ? describeResult(text, result) : 'begins'));
+      if (isNodeStyle) this.#recordWrite(result);
+      this.#finishStep(() => (isNodeStyle ? describeResult(description, result) : 'begins'));
       // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
       // locks.
-      if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED));
+      if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED_MESSAGE));
       for (const each of args) if (isConnection(each)) onConnection?.(each);
       if (this.#hasReturned && !this.#returnsPromise)
-        return this.#stage.replies.deliver(this.#lastStep, () =>
-          this.#stage.run({ actor }, () => callback(...args)),
+        return this.#runtime.lateReplies.deliver(this.#lastStep, () =>
+          this.#runtime.run({ actor }, () => callback(...args)),
         );
       const writesBefore = actor.writes.length;
-      const returned = this.#stage.run({ actor }, () => callback(...args));
+      const returned = this.#runtime.run({ actor }, () => callback(...args));
       return isThenable(returned) && this.#returnsPromise
-        ? this.#holdCommit(returned, writesBefore)
+        ? this.#scheduleCommit(returned, writesBefore)
         : returned;
     };
   }
 
-  #holdCommit(body: PromiseLike<unknown>, writesBefore: number): Promise<unknown> {
+  #scheduleCommit(body: PromiseLike<unknown>, writesBefore: number): Promise<unknown> {
     const actor = this.#actor;
     const { name } = this.#options;
     return new Promise((resolve, reject) => {
@@ -183,14 +186,14 @@ export class HeldCall {
         actor.writes.length = Math.min(actor.writes.length, writesBefore);
         reject(error);
       };
-      const onCrash = () => rollBack(new Error(CRASHED));
+      const onCrash = () => rollBack(new Error(CRASHED_MESSAGE));
       actor.onCrash.push(onCrash);
       const finish = (verb: string, proceed: () => void) => {
         const run = () => {
           actor.onCrash.splice(actor.onCrash.indexOf(onCrash) >>> 0, 1);
           proceed();
         };
-        if (actor.isScheduled) this.#hold(`${name} ${verb}`, `${name} ${verb}`, run);
+        if (actor.isScheduled) this.#enqueueOperation(`${name} ${verb}`, `${name} ${verb}`, run);
         else run();
       };
       body.then(

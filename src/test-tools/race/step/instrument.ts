@@ -8,11 +8,11 @@
 import { EventEmitter } from 'node:events';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from '../runtime/actor.ts';
-import type { Stage } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/current-caller.ts';
 import { isPlainObject, isThenable } from '../runtime/value-text.ts';
 import { describeCall } from './call-text.ts';
-import { type CallOptions, findCallback, HeldCall } from './held-call.ts';
-import { Transactions } from './transactions.ts';
+import { type CallOptions, findCallback, ScheduledCall } from './held-call.ts';
+import { TransactionTracker } from './transactions.ts';
 
 /**
  * The objects whose async method calls are interleaved. Pass an array, or an object whose keys name them in reports.
@@ -33,7 +33,7 @@ interface Target {
   readonly name: string;
   /** The top-level object in `steps` that this nested object or connection came from. */
   readonly lane: object;
-  readonly isOwnConnection?: boolean;
+  readonly isDedicatedConnection?: boolean;
 }
 
 interface PrismaRequest {
@@ -42,21 +42,21 @@ interface PrismaRequest {
   readonly transaction?: { readonly kind: string; readonly index?: number };
 }
 
-export class StepInstruments {
+export class StepInstrumenter {
   /**
    * Whether the objects that synchronous methods return are instrumented too, as in `db.select().execute()`. This is
    * turned on only if requests escape otherwise, because it would turn the several queries of an ORM method into one step.
    */
-  followsBuilders = false;
+  instrumentsBuilders = false;
   hasTargets = false;
-  readonly #stage: Stage;
+  readonly #runtime: RaceRuntime;
   readonly #patches: Patches;
   readonly #wrappers = new WeakSet<object>();
   readonly #asyncMethods = new Set<string>();
-  readonly #transactions = new Transactions();
+  readonly #transactions = new TransactionTracker();
 
-  constructor(stage: Stage, patches: Patches) {
-    this.#stage = stage;
+  constructor(stage: RaceRuntime, patches: Patches) {
+    this.#runtime = stage;
     this.#patches = patches;
   }
 
@@ -69,7 +69,7 @@ export class StepInstruments {
       this.hasTargets = true;
       const name = Array.isArray(targets) ? defaultName(value) : key;
       if (typeof value === 'function' && (value === globalThis.fetch || name === 'fetch'))
-        this.#wrap(globalThis, 'fetch', { name: '', lane: globalThis });
+        this.#wrapMethod(globalThis, 'fetch', { name: '', lane: globalThis });
       else if (this.#instrumentObject(unwrapOrm(value), { name, lane: value }, MAX_DEPTH) === 0)
         throw new TypeError(
           typeof value === 'function'
@@ -85,7 +85,7 @@ export class StepInstruments {
     let count = 0;
     for (const key of propertyNames(object)) {
       const value: unknown = Reflect.get(object, key);
-      if (typeof value === 'function') count += Number(this.#wrap(object, key, target));
+      if (typeof value === 'function') count += Number(this.#wrapMethod(object, key, target));
       else if (depth > 1 && isPlainObject(object) && isPlainObject(value))
         count += this.#instrumentObject(value, { ...target, name: `${target.name}.${key}` }, depth - 1);
     }
@@ -94,24 +94,29 @@ export class StepInstruments {
 
   /** Prisma's models are proxies, but all their queries go through one method. */
   #instrumentPrisma(client: object, target: Target): number {
-    this.#replace(client, '_request', (original, self, args) => {
+    this.#replaceMethod(client, '_request', (original, self, args) => {
       const { clientMethod, args: query, transaction } = args[0] as PrismaRequest;
-      const actor = this.#stage.scheduled;
+      const actor = this.#runtime.scheduledActor;
       // The queries of `$transaction([…])` wait for each other and run as one batch, so only the first query waits for
       // the scheduler.
       if (actor === undefined || (transaction?.kind === 'batch' && transaction.index !== 0))
         return this.#runUnscheduled(() => original.apply(self, args));
       const name = `${target.name}.${clientMethod}`;
       const invoke = () => original.apply(self, args);
-      return this.#hold(actor, target, { name, args: [query], invoke });
+      return this.#scheduleCall(actor, target, { name, args: [query], invoke });
     });
-    this.#replace(client, '_transactionWithCallback', (original, self, args) => {
-      const actor = this.#stage.scheduled;
+    this.#replaceMethod(client, '_transactionWithCallback', (original, self, args) => {
+      const actor = this.#runtime.scheduledActor;
       if (actor === undefined) return this.#runUnscheduled(() => original.apply(self, args));
       const terms = args[0] as { readonly callback: unknown };
       const invoke = ([callback]: readonly unknown[]) => original.call(self, { ...terms, callback });
       const name = `${target.name}.$transaction`;
-      return this.#hold(actor, target, { name, args: [terms.callback], invoke, onConnection: () => {} });
+      return this.#scheduleCall(actor, target, {
+        name,
+        args: [terms.callback],
+        invoke,
+        onConnection: () => {},
+      });
     });
     return 1;
   }
@@ -120,7 +125,7 @@ export class StepInstruments {
    * Replaces a method with a proxy, so that assertions on a mock function still work. Returns false if it can't be
    * replaced.
    */
-  #replace(
+  #replaceMethod(
     owner: object,
     key: string,
     apply: (original: Method, self: unknown, args: unknown[]) => unknown,
@@ -140,46 +145,46 @@ export class StepInstruments {
     return true;
   }
 
-  #wrap(owner: object, key: string, target: Target): boolean {
+  #wrapMethod(owner: object, key: string, target: Target): boolean {
     const name = target.name === '' ? key : `${target.name}.${key}`;
-    return this.#replace(owner, key, (original, self, args) => {
+    return this.#replaceMethod(owner, key, (original, self, args) => {
       const invoke = (given: readonly unknown[]) => Reflect.apply(original, self, given);
-      const actor = this.#stage.scheduled;
+      const actor = this.#runtime.scheduledActor;
       if (actor === undefined) return this.#runUnscheduled(() => invoke(args));
       const isAsync =
         this.#asyncMethods.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
-      if (!isAsync) return this.#probe(actor, target, { name, args, invoke });
+      if (!isAsync) return this.#callAndDetectAsync(actor, target, { name, args, invoke });
       const tracked = (given: readonly unknown[]) => {
         const { sql } = describeCall(name, args);
         this.#transactions.track(actor, owner, { sql, rollBack: () => invoke(['ROLLBACK']) });
         return invoke(given);
       };
-      return this.#hold(actor, target, { name, args, invoke: tracked });
+      return this.#scheduleCall(actor, target, { name, args, invoke: tracked });
     });
   }
 
   #runUnscheduled(work: () => unknown): unknown {
-    return this.#stage.run({ ...this.#stage.context, isInsideCall: true }, work);
+    return this.#runtime.run({ ...this.#runtime.context, isInsideCall: true }, work);
   }
 
-  #hold(actor: Actor, target: Target, call: Call & Partial<CallOptions>): Promise<unknown> {
+  #scheduleCall(actor: Actor, target: Target, call: Call & Partial<CallOptions>): Promise<unknown> {
     const onConnection = (connection: object) =>
-      void this.#instrumentObject(connection, { ...target, isOwnConnection: true }, 1);
-    const text = describeCall(call.name, call.args);
-    const { lane, isOwnConnection = false } = target;
-    return new HeldCall(this.#stage, actor, {
+      void this.#instrumentObject(connection, { ...target, isDedicatedConnection: true }, 1);
+    const description = describeCall(call.name, call.args);
+    const { lane, isDedicatedConnection = false } = target;
+    return new ScheduledCall(this.#runtime, actor, {
       lane,
-      isUnordered: !isOwnConnection,
+      isUnordered: !isDedicatedConnection,
       store: 'memory',
-      text,
+      description,
       onConnection,
       ...call,
     }).promise;
   }
 
   /** Calls a method that is not known to be asynchronous, and finds out whether it is. */
-  #probe(actor: Actor, target: Target, { name, args, invoke }: Call): unknown {
-    const stage = this.#stage;
+  #callAndDetectAsync(actor: Actor, target: Target, { name, args, invoke }: Call): unknown {
+    const stage = this.#runtime;
     const learn = () => {
       stage.hasLearned ||= !this.#asyncMethods.has(name);
       this.#asyncMethods.add(name);
@@ -195,24 +200,25 @@ export class StepInstruments {
     );
     hasReturned = true;
     if (!isThenable(result)) {
-      if (this.followsBuilders && isBuilder(result)) this.#instrumentObject(result, { ...target, name }, 1);
+      if (this.instrumentsBuilders && isBuilder(result))
+        this.#instrumentObject(result, { ...target, name }, 1);
       return result;
     }
     if (isEagerPromise(result)) learn();
-    else this.#holdThen(result, target, { name, args });
+    else this.#interceptThen(result, target, { name, args });
     return result;
   }
 
   /** Intercepts `then` on a query builder, as in Knex or postgres.js, which does nothing until it is awaited. */
-  #holdThen(query: PromiseLike<unknown>, target: Target, call: Omit<Call, 'invoke'>): void {
+  #interceptThen(query: PromiseLike<unknown>, target: Target, call: Omit<Call, 'invoke'>): void {
     const { then } = query;
-    const stack = this.#stage.captureStack();
+    const stack = this.#runtime.captureStack();
     let held: Promise<unknown> | undefined;
     const invoke = () => new Promise((resolve, reject) => then.call(query, resolve, reject));
     const value = (...handlers: Parameters<Promise<unknown>['then']>) => {
-      const actor = this.#stage.scheduled;
+      const actor = this.#runtime.scheduledActor;
       if (actor === undefined && held === undefined) return then.apply(query, handlers);
-      held ??= this.#hold(actor as Actor, target, { ...call, invoke, stack });
+      held ??= this.#scheduleCall(actor as Actor, target, { ...call, invoke, stack });
       return held.then(...handlers);
     };
     Object.defineProperty(query, 'then', { value, configurable: true, writable: true });

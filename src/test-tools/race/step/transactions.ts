@@ -11,22 +11,25 @@ interface Statement {
   rollBack?(): unknown;
 }
 
-export class Transactions {
+export class TransactionTracker {
   /** For each connection with an open transaction, its caller and the number of writes that it had made before. */
-  readonly #open = new WeakMap<object, { readonly actor: Actor; readonly writesBefore: number }>();
+  readonly #openByConnection = new WeakMap<
+    object,
+    { readonly actor: Actor; readonly writesBefore: number }
+  >();
 
   /** Call this before a statement runs. */
   track(actor: Actor, connection: object, { sql = '', isInTransaction, rollBack }: Statement): void {
-    const open = this.#open.get(connection);
+    const open = this.#openByConnection.get(connection);
     if (/^(commit|end|rollback(?! to))\b/i.test(sql)) {
       if (/^rollback/i.test(sql)) open?.actor.writes.splice(open.writesBefore);
-      this.#open.delete(connection);
+      this.#openByConnection.delete(connection);
     } else if (/^(begin|start transaction)\b/i.test(sql) || (isInTransaction && open?.actor !== actor)) {
       const own = { actor, writesBefore: actor.writes.length };
-      this.#open.set(connection, own);
+      this.#openByConnection.set(connection, own);
       actor.onCrash.push(() => {
-        if (this.#open.get(connection) !== own) return undefined;
-        this.#open.delete(connection);
+        if (this.#openByConnection.get(connection) !== own) return undefined;
+        this.#openByConnection.delete(connection);
         actor.writes.splice(own.writesBefore);
         return rollBack?.();
       });

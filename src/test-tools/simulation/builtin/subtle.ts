@@ -27,12 +27,12 @@ class HmacKey {
   }
 
   sign(data: Bytes): Buffer {
-    return createHmac(hashOf(this.algorithm.hash), this.#secret).update(bufferOf(data)).digest();
+    return createHmac(toNodeHashName(this.algorithm.hash), this.#secret).update(toBuffer(data)).digest();
   }
 }
 
 /** Creates `crypto.subtle`. Its promises settle in a later turn of the simulated process. */
-export function virtualSubtle(world: World): object {
+export function createVirtualSubtle(world: World): object {
   const later = <Result>(work: () => Result): Promise<Result> =>
     new Promise((resolve, reject) =>
       world.defer(() => {
@@ -45,7 +45,7 @@ export function virtualSubtle(world: World): object {
     );
   const own = {
     digest: (algorithm: Algorithm, data: Bytes) =>
-      later(() => arrayOf(createHash(hashOf(algorithm)).update(bufferOf(data)).digest())),
+      later(() => toArrayBuffer(createHash(toNodeHashName(algorithm)).update(toBuffer(data)).digest())),
     importKey: (
       format: string,
       data: Bytes,
@@ -56,15 +56,15 @@ export function virtualSubtle(world: World): object {
       later(() => {
         if (format !== 'raw' || nameOf(algorithm) !== 'HMAC' || typeof algorithm === 'string')
           return createThrowingStub(`crypto.subtle.importKey for ${format} keys of ${nameOf(algorithm)}`)();
-        return new HmacKey(Buffer.from(bufferOf(data)), {
+        return new HmacKey(Buffer.from(toBuffer(data)), {
           hash: nameOf(algorithm.hash ?? ''),
           extractable,
           usages,
         });
       }),
-    sign: (_: Algorithm, key: HmacKey, data: Bytes) => later(() => arrayOf(key.sign(data))),
+    sign: (_: Algorithm, key: HmacKey, data: Bytes) => later(() => toArrayBuffer(key.sign(data))),
     verify: (_: Algorithm, key: HmacKey, signature: Bytes, data: Bytes) =>
-      later(() => key.sign(data).equals(bufferOf(signature))),
+      later(() => key.sign(data).equals(toBuffer(signature))),
   };
   const names = Object.getOwnPropertyNames(Object.getPrototypeOf(webcrypto.subtle)).filter(
     (name) => name !== 'constructor',
@@ -80,16 +80,16 @@ function nameOf(algorithm: Algorithm): string {
 }
 
 /** Converts a Web Crypto algorithm name, such as `SHA-256`, to the name that `node:crypto` uses, such as `sha256`. */
-function hashOf(algorithm: Algorithm): string {
+function toNodeHashName(algorithm: Algorithm): string {
   return nameOf(algorithm).replace('-', '').toLowerCase();
 }
 
-function bufferOf(data: Bytes): Buffer {
+function toBuffer(data: Bytes): Buffer {
   return ArrayBuffer.isView(data)
     ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
     : Buffer.from(data);
 }
 
-function arrayOf(buffer: Buffer): ArrayBuffer {
+function toArrayBuffer(buffer: Buffer): ArrayBuffer {
   return new Uint8Array(buffer).buffer;
 }

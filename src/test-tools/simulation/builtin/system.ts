@@ -2,11 +2,11 @@
 import type { World } from '../../../base/world.ts';
 import { createStubModule } from './refused.ts';
 
-const MEMORY = 2 ** 33;
+const TOTAL_MEMORY_BYTES = 2 ** 33;
 const MS_PER_S = 1_000;
 
 /** Creates `node:os`. */
-export function virtualSystem(world: World): object {
+export function createVirtualOs(world: World): object {
   const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
   return createStubModule('os', {
     EOL: '\n',
@@ -14,7 +14,7 @@ export function virtualSystem(world: World): object {
     availableParallelism: () => 1,
     cpus: () => [{ model: 'lab', speed: 0, times }],
     endianness: () => 'LE',
-    freemem: () => MEMORY,
+    freemem: () => TOTAL_MEMORY_BYTES,
     homedir: () => '/',
     hostname: () => 'lab',
     loadavg: () => [0, 0, 0],
@@ -23,7 +23,7 @@ export function virtualSystem(world: World): object {
     platform: () => 'linux',
     release: () => '0',
     tmpdir: () => '/tmp',
-    totalmem: () => MEMORY,
+    totalmem: () => TOTAL_MEMORY_BYTES,
     type: () => 'Linux',
     uptime: () => Math.floor(world.monotonicMs() / MS_PER_S),
     userInfo: () => ({ username: 'lab', uid: 0, gid: 0, shell: null, homedir: '/' }),

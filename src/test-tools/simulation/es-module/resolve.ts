@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { exports as exportsOf } from 'resolve.exports';
 
 /** The fields of a package.json that are read here. */
-interface PackageFile {
+interface PackageJson {
   readonly name?: string;
   readonly version?: string;
   readonly type?: string;
@@ -34,27 +34,29 @@ const TYPESCRIPT_EXTENSIONS: readonly (readonly [RegExp, readonly string[]])[] =
 export function resolveModule(name: string, from: string, loadMethod: LoadMethod): string {
   if (name.startsWith('file:')) return fileURLToPath(name);
   const isPath = /^\.{1,2}[\\/]/.test(name) || isAbsolute(name);
-  const imported = loadMethod === 'import' && !isPath ? exportedFile(name, from) : undefined;
+  const imported = loadMethod === 'import' && !isPath ? resolvePackageExport(name, from) : undefined;
   if (imported !== undefined) return imported;
   try {
     return createRequire(from).resolve(name);
   } catch (error) {
     // Fall back to the TypeScript source, or to the `import` entry of an ESM-only package, so that `require` can load
     // those too.
-    const place = isPath ? sourceFile(resolve(dirname(from), name)) : exportedFile(name, from);
+    const place = isPath
+      ? findTypeScriptSource(resolve(dirname(from), name))
+      : resolvePackageExport(name, from);
     if (place === undefined) throw error;
     return place;
   }
 }
 
-function sourceFile(path: string): string | undefined {
+function findTypeScriptSource(path: string): string | undefined {
   return TYPESCRIPT_EXTENSIONS.filter(([ending]) => ending.test(path))
     .flatMap(([ending, sources]) => sources.map((source) => path.replace(ending, source)))
     .find((source) => existsSync(source));
 }
 
 /** Returns the file that a package's `exports` field provides for `import`, or undefined if there is none. */
-function exportedFile(name: string, from: string): string | undefined {
+function resolvePackageExport(name: string, from: string): string | undefined {
   const found = findInstalledPackage(/^(?:@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? name, from);
   if (found?.about.exports === undefined) return undefined;
   const [place] = exportsOf(found.about, name) ?? [];
@@ -65,10 +67,10 @@ function exportedFile(name: string, from: string): string | undefined {
 export function findInstalledPackage(
   name: string,
   from: string,
-): { readonly home: string; readonly about: PackageFile } | undefined {
+): { readonly home: string; readonly about: PackageJson } | undefined {
   for (const directory of createRequire(from).resolve.paths(name) ?? []) {
     const home = join(directory, name);
-    const about = readPackage(home);
+    const about = readPackageJson(home);
     if (about !== undefined) return { home, about };
   }
   return undefined;
@@ -84,14 +86,14 @@ export function packageDirectoryOf(file: string): string {
 }
 
 /** Returns the nearest package.json above a file. */
-export function findNearestPackageJson(file: string): PackageFile | undefined {
+export function findNearestPackageJson(file: string): PackageJson | undefined {
   for (let directory = dirname(file); ; directory = dirname(directory)) {
-    const about = readPackage(directory);
+    const about = readPackageJson(directory);
     if (about !== undefined || directory === dirname(directory)) return about;
   }
 }
 
-function readPackage(directory: string): PackageFile | undefined {
+function readPackageJson(directory: string): PackageJson | undefined {
   const file = join(directory, 'package.json');
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as PackageFile) : undefined;
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as PackageJson) : undefined;
 }

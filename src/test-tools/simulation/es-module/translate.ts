@@ -14,11 +14,11 @@ export interface FileKind {
 }
 
 /** The variable that contains `import.meta` in a translated module. */
-export const IMPORT_META = '__tidelock_import_meta';
+export const IMPORT_META_VARIABLE = '__tidelock_import_meta';
 
-const COMMON_JS: FileKind = { isEsModule: false, loader: undefined };
+const COMMON_JS_KIND: FileKind = { isEsModule: false, loader: undefined };
 /** File kinds by extension. Unlike Node, this treats `.ts` as an ES module whatever its package.json says. */
-const KINDS: Readonly<Record<string, FileKind>> = {
+const FILE_KIND_BY_EXTENSION: Readonly<Record<string, FileKind>> = {
   '.mjs': { isEsModule: true, loader: 'js' },
   '.jsx': { isEsModule: true, loader: 'jsx' },
   '.ts': { isEsModule: true, loader: 'ts' },
@@ -27,11 +27,11 @@ const KINDS: Readonly<Record<string, FileKind>> = {
   '.cts': { isEsModule: false, loader: 'ts' },
 };
 
-export function kindOf(file: string): FileKind {
+export function detectFileKind(file: string): FileKind {
   const ending = extname(file);
   if (ending === '.js' && findNearestPackageJson(file)?.type === 'module')
     return { isEsModule: true, loader: 'js' };
-  return KINDS[ending] ?? COMMON_JS;
+  return FILE_KIND_BY_EXTENSION[ending] ?? COMMON_JS_KIND;
 }
 
 export interface Translation {
@@ -62,7 +62,7 @@ export function transform(source: string, file: string, options: object): Transl
     // Report an .mjs or .mts file as .js or .ts, because esbuild would otherwise treat every module that it imports as
     // CommonJS.
     sourcefile: file.replace(/\.m([jt]s)$/, '.$1'),
-    define: { 'import.meta': IMPORT_META },
+    define: { 'import.meta': IMPORT_META_VARIABLE },
     // Translate dynamic imports too, so that they go through the simulated process's loader instead of Node's.
     supported: { 'dynamic-import': false },
     logLevel: 'silent',
@@ -90,7 +90,7 @@ function loadEsbuild(file: string): Esbuild {
  * Wraps a CommonJS module for an ES import, as Node does: `module.exports` is the default export, and its properties
  * are named exports.
  */
-export function namespaceOf(exports: unknown): object {
+export function toModuleNamespace(exports: unknown): object {
   const namespace = { __esModule: true, default: exports };
   if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return namespace;
   for (const name of Object.getOwnPropertyNames(exports)) {

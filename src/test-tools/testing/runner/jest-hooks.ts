@@ -1,7 +1,7 @@
 /** Starts a test file's server from Jest's hooks, for `tidelock/jest`. */
 import { loadInstalled } from '../../intercept/base/installed-client.ts';
 import { servers } from '../global-servers.ts';
-import { type Hooks, serveTests } from '../setup.ts';
+import { type Hooks, setUpTestServer } from '../setup.ts';
 
 interface JestGlobals extends Hooks {
   beforeAll(hook: () => Promise<void>): void;
@@ -13,17 +13,17 @@ interface JestGlobals extends Hooks {
  */
 declare const jest: { readonly advanceTimersToNextFrame?: unknown } | undefined;
 
-const STARTED = Symbol.for('tidelock.jest-setup');
-const globalState = globalThis as unknown as Partial<JestGlobals> & { [STARTED]?: Promise<void> };
+const STARTUP_PROMISE_KEY = Symbol.for('tidelock.jest-setup');
+const globalState = globalThis as unknown as Partial<JestGlobals> & { [STARTUP_PROMISE_KEY]?: Promise<void> };
 
 /** Returns Jest's hooks. With `injectGlobals: false` they aren't globals, and have to be imported. */
 function jestGlobals(): JestGlobals {
   return (globalState.beforeEach === undefined ? loadInstalled('@jest/globals') : globalState) as JestGlobals;
 }
 
-function start(isSynchronous: boolean): Promise<void> {
+function startTestServer(isSynchronous: boolean): Promise<void> {
   const { beforeEach, afterEach } = jestGlobals();
-  return (globalState[STARTED] ??= serveTests(
+  return (globalState[STARTUP_PROMISE_KEY] ??= setUpTestServer(
     servers,
     { beforeEach, afterEach, isSynchronous },
     process.env,
@@ -35,7 +35,7 @@ function start(isSynchronous: boolean): Promise<void> {
  * waits for it.
  */
 export async function setUp(): Promise<void> {
-  await start(false);
+  await startTestServer(false);
 }
 
 /**
@@ -46,10 +46,10 @@ export function setUpBeforeJest30(): void {
   const isBeforeJest30 = typeof jest !== 'undefined' && jest.advanceTimersToNextFrame === undefined;
   if (
     isBeforeJest30 &&
-    globalState[STARTED] === undefined &&
+    globalState[STARTUP_PROMISE_KEY] === undefined &&
     globalState.expect?.getState().currentTestName === undefined
   ) {
-    const started = start(true);
+    const started = startTestServer(true);
     jestGlobals().beforeAll(() => started);
   }
 }

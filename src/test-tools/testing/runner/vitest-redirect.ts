@@ -1,6 +1,6 @@
 /** The Vite plugin and the global setup that add `tidelock/register` to every Vitest project. */
 import { redirectRunner } from '../redirect.ts';
-import { addFirst, hasVitestWorkspace, resolveOwnFile } from '../runner-config.ts';
+import { hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
 
 interface TestConfig {
   setupFiles?: string | string[];
@@ -16,7 +16,7 @@ export function redirectPlugin(): { readonly name: string } & Record<string, unk
       if (process.env.VITEST === undefined) return;
       const test = (config.test ??= {});
       addSetupFile(test);
-      test.globalSetup = addFirst(resolveOwnFile('vitest-plugin.js'), test.globalSetup);
+      test.globalSetup = prependFile(resolveTidelockFile('vitest-plugin.js'), test.globalSetup);
       // Global setup files run in this process.
       redirectRunner(process.env);
     },
@@ -25,7 +25,7 @@ export function redirectPlugin(): { readonly name: string } & Record<string, unk
 
 function addSetupFile(config: TestConfig): void {
   if (!config.browser?.enabled)
-    config.setupFiles = addFirst(resolveOwnFile('register.js'), config.setupFiles);
+    config.setupFiles = prependFile(resolveTidelockFile('register.js'), config.setupFiles);
 }
 
 /**

@@ -4,18 +4,18 @@
  */
 import { argA, argSBx, OP, opOf } from '../../code/proto.ts';
 
-/** A block's terminator. `jump` is the pc of the JMP that is taken, whose operand A may close upvalues. */
+/** A block's terminator. `jumpPc` is the pc of the JMP that is taken, whose operand A may close upvalues. */
 export type Terminator =
   | { readonly kind: 'return' }
-  | { readonly kind: 'go'; readonly to: number; readonly jump: number | undefined }
+  | { readonly kind: 'go'; readonly to: number; readonly jumpPc: number | undefined }
   | {
       readonly kind: 'test';
       readonly pc: number;
-      readonly jump: number;
-      readonly yes: number;
-      readonly no: number;
+      readonly jumpPc: number;
+      readonly trueTarget: number;
+      readonly falseTarget: number;
     }
-  | { readonly kind: 'loop'; readonly pc: number; readonly yes: number; readonly no: number };
+  | { readonly kind: 'loop'; readonly pc: number; readonly trueTarget: number; readonly falseTarget: number };
 
 export interface Block {
   /** The block's index in reverse postorder. The block's label in the generated code uses the same number. */
@@ -29,16 +29,16 @@ export interface Block {
   /** The pc after the block's last instruction, not counting the terminator. */
   readonly end: number;
   /** The terminator, whose targets are block indices. */
-  readonly ending: Terminator;
+  readonly terminator: Terminator;
   readonly predecessors: number[];
 }
 
-export interface Flow {
+export interface ControlFlow {
   readonly blocks: readonly Block[];
-  readonly parent: readonly number[];
-  readonly isHeader: readonly boolean[];
+  readonly dominators: readonly number[];
+  readonly isLoopHeader: readonly boolean[];
   /** For each loop header, the blocks in its loop. */
-  readonly loops: readonly (ReadonlySet<number> | undefined)[];
+  readonly loopBodies: readonly (ReadonlySet<number> | undefined)[];
   /**
    * For each block, whether it is a merge node, where several paths join. The generated code reaches a merge node by
    * using `break` to leave a labelled JS block that starts at its dominator.
@@ -46,7 +46,7 @@ export interface Flow {
   readonly isMerge: readonly boolean[];
 }
 
-const ENTRY = 0;
+const ENTRY_BLOCK = 0;
 
 function isTest(op: number): boolean {
   return op >= OP.EQ && op <= OP.TESTSET;
@@ -60,40 +60,44 @@ function jumpTarget(code: Int32Array, pc: number): number {
  * Finds the end and the terminator of the block that starts at `start`. The terminator's jump targets are instruction
  * positions (pcs), which are converted to block indices later.
  */
-function scan(
+function scanBlock(
   code: Int32Array,
   leaders: ReadonlySet<number>,
   start: number,
-): { end: number; ending: Terminator } {
+): { end: number; terminator: Terminator } {
   for (let pc = start; ; pc++) {
     const word = code[pc] as number;
     const op = opOf(word);
-    if (op === OP.RETURN || op === OP.TAILCALL) return { end: pc + 1, ending: { kind: 'return' } };
-    if (op === OP.JMP) return { end: pc, ending: { kind: 'go', to: jumpTarget(code, pc), jump: pc } };
+    if (op === OP.RETURN || op === OP.TAILCALL) return { end: pc + 1, terminator: { kind: 'return' } };
+    if (op === OP.JMP) return { end: pc, terminator: { kind: 'go', to: jumpTarget(code, pc), jumpPc: pc } };
     if (op === OP.FORPREP)
-      return { end: pc + 1, ending: { kind: 'go', to: jumpTarget(code, pc), jump: undefined } };
+      return { end: pc + 1, terminator: { kind: 'go', to: jumpTarget(code, pc), jumpPc: undefined } };
     if (op === OP.LOADBOOL && ((word >>> 14) & 0x1ff) !== 0) {
-      return { end: pc + 1, ending: { kind: 'go', to: pc + 2, jump: undefined } };
+      return { end: pc + 1, terminator: { kind: 'go', to: pc + 2, jumpPc: undefined } };
     }
     if (op === OP.FORLOOP || op === OP.TFORLOOP) {
-      return { end: pc, ending: { kind: 'loop', pc, yes: jumpTarget(code, pc), no: pc + 1 } };
+      return {
+        end: pc,
+        terminator: { kind: 'loop', pc, trueTarget: jumpTarget(code, pc), falseTarget: pc + 1 },
+      };
     }
     if (isTest(op)) {
-      const yes = jumpTarget(code, pc + 1);
-      return { end: pc, ending: { kind: 'test', pc, jump: pc + 1, yes, no: pc + 2 } };
+      const trueTarget = jumpTarget(code, pc + 1);
+      return { end: pc, terminator: { kind: 'test', pc, jumpPc: pc + 1, trueTarget, falseTarget: pc + 2 } };
     }
-    if (leaders.has(pc + 1)) return { end: pc + 1, ending: { kind: 'go', to: pc + 1, jump: undefined } };
+    if (leaders.has(pc + 1))
+      return { end: pc + 1, terminator: { kind: 'go', to: pc + 1, jumpPc: undefined } };
   }
 }
 
-function targets(ending: Terminator): readonly number[] {
+function successorsOf(ending: Terminator): readonly number[] {
   switch (ending.kind) {
     case 'return':
       return [];
     case 'go':
       return [ending.to];
     default:
-      return [ending.yes, ending.no];
+      return [ending.trueTarget, ending.falseTarget];
   }
 }
 
@@ -111,7 +115,7 @@ function findLeaders(code: Int32Array): Set<number> {
 
 interface RawBlock {
   readonly end: number;
-  readonly ending: Terminator;
+  readonly terminator: Terminator;
 }
 
 /** The start pcs of the blocks reachable from `first`, in reverse postorder. */
@@ -119,7 +123,7 @@ function reversePostorder(raw: (start: number) => RawBlock, first: number): numb
   const seen = new Set<number>([first]);
   const postorder: number[] = [];
   const stack: { readonly start: number; readonly rest: number[] }[] = [
-    { start: first, rest: [...targets(raw(first).ending)] },
+    { start: first, rest: [...successorsOf(raw(first).terminator)] },
   ];
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
     // Visit the last target first, so that the taken branch comes first in reverse postorder.
@@ -129,7 +133,7 @@ function reversePostorder(raw: (start: number) => RawBlock, first: number): numb
       stack.pop();
     } else if (!seen.has(next)) {
       seen.add(next);
-      stack.push({ start: next, rest: [...targets(raw(next).ending)] });
+      stack.push({ start: next, rest: [...successorsOf(raw(next).terminator)] });
     }
   }
   return postorder.reverse();
@@ -142,11 +146,11 @@ function withIndices(ending: Terminator, indexOf: (pc: number) => number): Termi
     case 'go':
       return { ...ending, to: indexOf(ending.to) };
     default:
-      return { ...ending, yes: indexOf(ending.yes), no: indexOf(ending.no) };
+      return { ...ending, trueTarget: indexOf(ending.trueTarget), falseTarget: indexOf(ending.falseTarget) };
   }
 }
 
-function indexed(starts: readonly number[]): ReadonlyMap<number, number> {
+function indexByStartPc(starts: readonly number[]): ReadonlyMap<number, number> {
   return new Map(starts.map((start, index) => [start, index]));
 }
 
@@ -156,25 +160,26 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
   const cache = new Map<number, RawBlock>();
   const raw = (start: number): RawBlock => {
     let block = cache.get(start);
-    if (block === undefined) cache.set(start, (block = scan(code, leaders, start)));
+    if (block === undefined) cache.set(start, (block = scanBlock(code, leaders, start)));
     return block;
   };
   const starts = reversePostorder(raw, first);
-  const indexOf = indexed(starts);
-  const ranks = first === 0 ? indexOf : indexed(reversePostorder(raw, 0));
+  const indexOf = indexByStartPc(starts);
+  const ranks = first === 0 ? indexOf : indexByStartPc(reversePostorder(raw, 0));
   const blocks = starts.map((start, index): Block => {
-    const { end, ending } = raw(start);
+    const { end, terminator } = raw(start);
     return {
       index,
       rank: ranks.get(start) as number,
       start,
       end,
-      ending: withIndices(ending, (pc) => indexOf.get(pc) as number),
+      terminator: withIndices(terminator, (pc) => indexOf.get(pc) as number),
       predecessors: [],
     };
   });
   for (const block of blocks) {
-    for (const target of targets(block.ending)) (blocks[target] as Block).predecessors.push(block.index);
+    for (const target of successorsOf(block.terminator))
+      (blocks[target] as Block).predecessors.push(block.index);
   }
   return blocks;
 }
@@ -185,11 +190,11 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
  */
 function findDominators(blocks: readonly Block[]): number[] {
   const parent = new Array<number>(blocks.length).fill(-1);
-  parent[ENTRY] = ENTRY;
+  parent[ENTRY_BLOCK] = ENTRY_BLOCK;
   for (let changed = true; changed; ) {
     changed = false;
     for (const { index, predecessors } of blocks) {
-      if (index === ENTRY) continue;
+      if (index === ENTRY_BLOCK) continue;
       let best = -1;
       for (const predecessor of predecessors) {
         if (parent[predecessor] === -1) continue;
@@ -225,15 +230,15 @@ export function isReducible(blocks: readonly Block[]): boolean {
   );
 }
 
-export function analyseFlow(blocks: readonly Block[]): Flow {
-  const parent = findDominators(blocks);
-  const isHeader = new Array<boolean>(blocks.length).fill(false);
-  const bodies = loopBodies(blocks, isHeader);
+export function analyseFlow(blocks: readonly Block[]): ControlFlow {
+  const dominators = findDominators(blocks);
+  const isLoopHeader = new Array<boolean>(blocks.length).fill(false);
+  const bodies = loopBodies(blocks, isLoopHeader);
   const isMerge = blocks.map(
     ({ index, predecessors }) => predecessors.filter((from) => from < index).length > 1,
   );
-  hoistExits(blocks, parent, bodies, isMerge);
-  return { blocks, parent, isHeader, loops: bodies, isMerge };
+  hoistExits(blocks, dominators, bodies, isMerge);
+  return { blocks, dominators, isLoopHeader, loopBodies: bodies, isMerge };
 }
 
 function loopBodies(blocks: readonly Block[], isHeader: boolean[]): Set<number>[] {
@@ -264,7 +269,7 @@ function hoistExits(
   isMerge: boolean[],
 ): void {
   for (const { index } of blocks) {
-    if (index === ENTRY) continue;
+    if (index === ENTRY_BLOCK) continue;
     const dominator = parent[index] as number;
     const header = bodies.findIndex((body) => body?.has(dominator) && !body.has(index));
     if (header < 0) continue;
@@ -274,14 +279,14 @@ function hoistExits(
 }
 
 /** The lowest register whose upvalues the JMP at `pc` closes, or undefined if it closes none. */
-export function closesFrom(code: Int32Array, pc: number | undefined): number | undefined {
+export function firstClosedRegister(code: Int32Array, pc: number | undefined): number | undefined {
   if (pc === undefined) return undefined;
   const a = argA(code[pc] as number);
   return a === 0 ? undefined : a - 1;
 }
 
 /** The pc of a block's last instruction, including its terminator. */
-export function lastPcOf({ end, ending }: Block): number {
-  if (ending.kind === 'test' || ending.kind === 'loop') return ending.pc;
-  return ending.kind === 'go' && ending.jump !== undefined ? ending.jump : end - 1;
+export function lastPcOf({ end, terminator }: Block): number {
+  if (terminator.kind === 'test' || terminator.kind === 'loop') return terminator.pc;
+  return terminator.kind === 'go' && terminator.jumpPc !== undefined ? terminator.jumpPc : end - 1;
 }

@@ -25,20 +25,20 @@ export type Facts = ReadonlyMap<number, Fact>;
 
 export interface RegisterFlow {
   /** The facts at the start of each block, indexed by rank. */
-  readonly atStart: readonly Facts[];
+  readonly factsAtStart: readonly Facts[];
   /** The transfer function: updates `facts` for the instruction at `pc`. */
-  readonly step: (facts: Map<number, Fact>, pc: number) => void;
+  readonly transfer: (facts: Map<number, Fact>, pc: number) => void;
 }
 
 /** The function being analysed, its captured registers, and its globals. */
 export interface FlowContext {
   readonly proto: Proto;
-  readonly captured: ReadonlySet<number>;
+  readonly capturedRegisters: ReadonlySet<number>;
   readonly globals: FixedGlobals;
 }
 
 /** Instructions that write no register. */
-const WRITES_NOTHING: ReadonlySet<number> = new Set([
+const NON_WRITING_OPCODES: ReadonlySet<number> = new Set([
   OP.SETTABUP,
   OP.SETUPVAL,
   OP.SETTABLE,
@@ -53,7 +53,7 @@ const WRITES_NOTHING: ReadonlySet<number> = new Set([
 ]);
 
 /** Instructions that may write register A and any register above it. */
-const WRITES_ALL_ABOVE: ReadonlySet<number> = new Set([OP.CALL, OP.TAILCALL, OP.VARARG, OP.TFORCALL]);
+const MULTI_WRITE_OPCODES: ReadonlySet<number> = new Set([OP.CALL, OP.TAILCALL, OP.VARARG, OP.TFORCALL]);
 
 function constantOf(proto: Proto, operand: number): Constant {
   return (operand & CONSTANT_BIT) === 0 ? undefined : proto.constants[operand & ~CONSTANT_BIT];
@@ -87,7 +87,7 @@ export function globalName(proto: Proto, instruction: number): string | undefine
 function globalFact({ proto, globals }: FlowContext, instruction: number): Fact | undefined {
   const name = globalName(proto, instruction);
   if (name === undefined) return undefined;
-  return globals.placeOf(name) === undefined ? factOf(globals.valueOf(name)) : 'table';
+  return globals.nodeIndexOf(name) === undefined ? factOf(globals.valueOf(name)) : 'table';
 }
 
 /** The value that a GETTABLE reads, if it is a constant field of an immutable table. */
@@ -134,7 +134,7 @@ function inferFact(context: FlowContext, facts: Facts, instruction: number): Fac
       return areStringsOrNumbers(facts, argB(instruction), argC(instruction)) ? 'string' : undefined;
     case OP.CALL: {
       const callee = facts.get(argA(instruction));
-      const gives = typeof callee === 'function' && argC(instruction) === 2 ? callee.gives : undefined;
+      const gives = typeof callee === 'function' && argC(instruction) === 2 ? callee.resultType : undefined;
       return gives === 'value' ? undefined : gives;
     }
   }
@@ -144,19 +144,19 @@ function inferFact(context: FlowContext, facts: Facts, instruction: number): Fac
 /**
  * Returns the highest register that an instruction may write (the lowest is its operand A), or −1 if it writes none.
  */
-function lastWritten(instruction: number): number {
+function highestWrittenRegister(instruction: number): number {
   const a = argA(instruction);
   const op = opOf(instruction);
-  if (WRITES_NOTHING.has(op)) return -1;
+  if (NON_WRITING_OPCODES.has(op)) return -1;
   if (op === OP.SELF) return a + 1;
   if (op === OP.LOADNIL) return a + argB(instruction);
-  return WRITES_ALL_ABOVE.has(op) ? Number.POSITIVE_INFINITY : a;
+  return MULTI_WRITE_OPCODES.has(op) ? Number.POSITIVE_INFINITY : a;
 }
 
 /** Discards the facts about the registers that an instruction writes. */
-function forget(facts: Map<number, Fact>, instruction: number): void {
+function killFacts(facts: Map<number, Fact>, instruction: number): void {
   const a = argA(instruction);
-  const last = lastWritten(instruction);
+  const last = highestWrittenRegister(instruction);
   if (last === a) facts.delete(a);
   else if (last > a) for (const each of facts.keys()) if (each >= a && each <= last) facts.delete(each);
 }
@@ -170,25 +170,25 @@ export function constantStringBefore(
 ): string | undefined {
   for (let before = pc - 1; before >= start; before--) {
     const instruction = code[before] as number;
-    if (register < argA(instruction) || register > lastWritten(instruction)) continue;
+    if (register < argA(instruction) || register > highestWrittenRegister(instruction)) continue;
     const constant = opOf(instruction) === OP.LOADK ? constants[argBx(instruction)] : undefined;
     return typeof constant === 'string' ? constant : undefined;
   }
   return undefined;
 }
 
-function step(context: FlowContext, facts: Map<number, Fact>, pc: number): void {
+function transfer(context: FlowContext, facts: Map<number, Fact>, pc: number): void {
   const instruction = context.proto.code[pc] as number;
   const a = argA(instruction);
   const learn = (register: number, fact: Fact): void => {
-    if (!context.captured.has(register)) facts.set(register, fact);
+    if (!context.capturedRegisters.has(register)) facts.set(register, fact);
   };
   if (opOf(instruction) === OP.FORPREP) for (let i = a; i < a + 3; i++) learn(i, 'number');
   else if (opOf(instruction) === OP.FORLOOP) learn(a + 3, 'number');
   else {
     const fact = inferFact(context, facts, instruction);
     const object = opOf(instruction) === OP.SELF ? facts.get(argB(instruction)) : undefined;
-    forget(facts, instruction);
+    killFacts(facts, instruction);
     if (fact !== undefined) learn(a, fact);
     if (object !== undefined) learn(a + 1, object);
   }
@@ -203,13 +203,14 @@ function intersection(a: Map<number, Fact> | undefined, b: Facts): Map<number, F
 /** Computes the facts at the end of a block. */
 function factsAtEnd(context: FlowContext, block: Block, atStart: Facts): Map<number, Fact> {
   const facts = new Map(atStart);
-  for (let pc = block.start; pc < block.end; pc++) step(context, facts, pc);
-  if (block.ending.kind === 'loop' || block.ending.kind === 'test') step(context, facts, block.ending.pc);
+  for (let pc = block.start; pc < block.end; pc++) transfer(context, facts, pc);
+  if (block.terminator.kind === 'loop' || block.terminator.kind === 'test')
+    transfer(context, facts, block.terminator.pc);
   return facts;
 }
 
 export function analyseRegisters(context: FlowContext, blocks: readonly Block[]): RegisterFlow {
-  const atStart: Map<number, Fact>[] = [new Map()];
+  const factsAtStart: Map<number, Fact>[] = [new Map()];
   const atEnd: (Map<number, Fact> | undefined)[] = [];
   for (let changed = true; changed; ) {
     changed = false;
@@ -220,12 +221,12 @@ export function analyseRegisters(context: FlowContext, blocks: readonly Block[])
         const facts = atEnd[from];
         if (facts !== undefined) start = intersection(start, facts);
       }
-      atStart[block.index] = start ?? new Map();
-      const end = factsAtEnd(context, block, atStart[block.index] as Facts);
+      factsAtStart[block.index] = start ?? new Map();
+      const end = factsAtEnd(context, block, factsAtStart[block.index] as Facts);
       const before = atEnd[block.index];
       if (before === undefined || before.size !== end.size) changed = true;
       atEnd[block.index] = end;
     }
   }
-  return { atStart, step: (facts, pc) => step(context, facts, pc) };
+  return { factsAtStart, transfer: (facts, pc) => transfer(context, facts, pc) };
 }

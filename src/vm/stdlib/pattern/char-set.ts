@@ -9,7 +9,7 @@ const ESCAPE = 37;
 const CARET = 94;
 const DASH = 45;
 
-function ranges(...bounds: readonly [from: number, to: number][]): CharSet {
+function setFromRanges(...bounds: readonly [from: number, to: number][]): CharSet {
   const set = new Uint8Array(256);
   for (const [from, to] of bounds) set.fill(1, from, to + 1);
   return set;
@@ -26,16 +26,16 @@ const DIGIT: [number, number] = [48, 57];
 /** The predefined classes by letter, as in ctype.h. An upper-case letter gives the complement. */
 const CLASSES: ReadonlyMap<number, CharSet> = new Map(
   Object.entries({
-    a: ranges(UPPER, LOWER),
-    c: ranges([0, 31], [127, 127]),
-    d: ranges(DIGIT),
-    l: ranges(LOWER),
-    p: ranges([33, 47], [58, 64], [91, 96], [123, 126]),
-    s: ranges([9, 13], [32, 32]),
-    u: ranges(UPPER),
-    w: ranges(UPPER, LOWER, DIGIT),
-    x: ranges(DIGIT, [65, 70], [97, 102]),
-    z: ranges([0, 0]),
+    a: setFromRanges(UPPER, LOWER),
+    c: setFromRanges([0, 31], [127, 127]),
+    d: setFromRanges(DIGIT),
+    l: setFromRanges(LOWER),
+    p: setFromRanges([33, 47], [58, 64], [91, 96], [123, 126]),
+    s: setFromRanges([9, 13], [32, 32]),
+    u: setFromRanges(UPPER),
+    w: setFromRanges(UPPER, LOWER, DIGIT),
+    x: setFromRanges(DIGIT, [65, 70], [97, 102]),
+    z: setFromRanges([0, 0]),
   }).flatMap(([letter, set]) => [
     [letter.charCodeAt(0), set],
     [letter.toUpperCase().charCodeAt(0), complement(set)],
@@ -43,29 +43,31 @@ const CLASSES: ReadonlyMap<number, CharSet> = new Map(
 );
 
 /** `.`: every byte. */
-export const ANY: CharSet = ranges([0, 255]);
+export const ANY: CharSet = setFromRanges([0, 255]);
 
-const SINGLES: readonly CharSet[] = Array.from({ length: 256 }, (_, code) => ranges([code, code]));
+const SINGLE_BYTE_SETS: readonly CharSet[] = Array.from({ length: 256 }, (_, code) =>
+  setFromRanges([code, code]),
+);
 
 /** The class that matches exactly one byte. */
-export function single(code: number): CharSet {
-  return SINGLES[code] as CharSet;
+export function singleByteSet(code: number): CharSet {
+  return SINGLE_BYTE_SETS[code] as CharSet;
 }
 
 /** The class for `%x`: a predefined class if the letter names one, otherwise the character itself. */
-export function escaped(code: number): CharSet {
-  return CLASSES.get(code) ?? single(code);
+export function escapeClassSet(code: number): CharSet {
+  return CLASSES.get(code) ?? singleByteSet(code);
 }
 
 /** The class for `[…]` (matchbracketclass in lstrlib.c). `open` and `close` are the positions of the brackets. */
-export function bracket(pattern: string, open: number, close: number): CharSet {
+export function parseBracketSet(pattern: string, open: number, close: number): CharSet {
   const set = new Uint8Array(256);
   const isNegated = pattern.charCodeAt(open + 1) === CARET;
   for (let p = open + (isNegated ? 2 : 1); p < close; p++) {
     const code = pattern.charCodeAt(p);
     if (code === ESCAPE) {
       p++;
-      merge(set, escaped(pattern.charCodeAt(p)));
+      merge(set, escapeClassSet(pattern.charCodeAt(p)));
     } else if (pattern.charCodeAt(p + 1) === DASH && p + 2 < close) {
       p += 2;
       set.fill(1, code, Math.max(code, pattern.charCodeAt(p) + 1));

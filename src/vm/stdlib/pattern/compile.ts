@@ -6,10 +6,10 @@
 import { raise } from '../../error/error.ts';
 import type { CharSet } from './char-set.ts';
 import type { Memo } from './memo.ts';
-import type { Item, Repeat } from './parse.ts';
+import type { Item, Quantifier } from './parse.ts';
 
 /** Tries to match from a position of the subject. Returns the end of the match, or -1. */
-type Step = (at: number) => number;
+type MatchStep = (at: number) => number;
 
 /**
  * The subject and captures of a match in progress. Each pattern reuses a single instance. That is safe because no Lua
@@ -22,7 +22,7 @@ export interface MatchState {
   /** End of each capture. */
   readonly ends: number[];
   /** Number of steps left before `spend` must be called. */
-  steps: number;
+  stepsLeft: number;
   /** Charges fuel for the steps taken, and grants more. May throw. */
   readonly spend: () => void;
   /** Records failed match attempts so that they aren't repeated. Undefined until a search has taken many steps. */
@@ -33,11 +33,11 @@ export interface MatchState {
 const MAX_ITEMS = 2000;
 
 /** Makes the matcher of a parsed pattern. */
-export function buildMatcher(items: readonly Item[], state: MatchState): Step {
-  let step: Step = (at) => at;
+export function buildMatcher(items: readonly Item[], state: MatchState): MatchStep {
+  let step: MatchStep = (at) => at;
   let nested = 0;
   for (let i = items.length - 1; i >= 0; i--) {
-    const run = plainRun(items, i);
+    const run = unquantifiedRun(items, i);
     step =
       run.length > 1
         ? runStep(run, state, step)
@@ -49,20 +49,20 @@ export function buildMatcher(items: readonly Item[], state: MatchState): Step {
 }
 
 /** The run of consecutive unquantified items that ends at index `last`. */
-function plainRun(items: readonly Item[], last: number): readonly SetItem[] {
+function unquantifiedRun(items: readonly Item[], last: number): readonly SetItem[] {
   const run: SetItem[] = [];
   for (let i = last; i >= 0; i--) {
     const item = items[i];
-    if (item?.kind !== 'set' || item.repeat !== 'once') break;
+    if (item?.kind !== 'set' || item.quantifier !== 'once') break;
     run.push(item);
   }
   return run.reverse();
 }
 
 /** Matches a run of unquantified items in a single step. */
-function runStep(run: readonly SetItem[], state: MatchState, next: Step): Step {
-  if (run.every(({ only }) => only >= 0))
-    return literal(run.map(({ only }) => String.fromCharCode(only)).join(''), state, next);
+function runStep(run: readonly SetItem[], state: MatchState, next: MatchStep): MatchStep {
+  if (run.every(({ singleByte }) => singleByte >= 0))
+    return literalStep(run.map(({ singleByte }) => String.fromCharCode(singleByte)).join(''), state, next);
   const { length } = run;
   return (at) => {
     const { subject } = state;
@@ -72,7 +72,7 @@ function runStep(run: readonly SetItem[], state: MatchState, next: Step): Step {
   };
 }
 
-function literal(run: string, state: MatchState, next: Step): Step {
+function literalStep(run: string, state: MatchState, next: MatchStep): MatchStep {
   const length = run.length;
   return (at) => (state.subject.startsWith(run, at) ? next(at + length) : -1);
 }
@@ -80,28 +80,28 @@ function literal(run: string, state: MatchState, next: Step): Step {
 type SetItem = Extract<Item, { kind: 'set' }>;
 
 /** The inputs for compiling one item. `slot` is its index in the pattern, and `next` matches the rest. */
-interface Link {
+interface ItemContext {
   readonly item: Item;
   readonly slot: number;
   readonly state: MatchState;
-  readonly next: Step;
+  readonly next: MatchStep;
 }
 
-function stepOf(link: Link): Step {
+function stepOf(link: ItemContext): MatchStep {
   const { item, state, next } = link;
   switch (item.kind) {
     case 'set':
-      return REPEATED[item.repeat]({ ...link, set: item.set });
+      return STEP_BY_QUANTIFIER[item.quantifier]({ ...link, set: item.set });
     case 'open':
-      return open(item.index, state, next);
+      return openCaptureStep(item.index, state, next);
     case 'close':
-      return close(item.index, state, next);
+      return closeCaptureStep(item.index, state, next);
     case 'back':
-      return item.isPosition ? () => -1 : back(item.index, state, next);
+      return item.isPosition ? () => -1 : backReferenceStep(item.index, state, next);
     case 'balance':
-      return balance(item, link);
+      return balanceStep(item, link);
     case 'frontier':
-      return frontier(item.set, state, next);
+      return frontierStep(item.set, state, next);
     case 'end':
       return (at) => (at === state.subject.length ? at : -1);
     case 'fault':
@@ -111,11 +111,11 @@ function stepOf(link: Link): Step {
   }
 }
 
-interface SetLink extends Link {
+interface SetItemContext extends ItemContext {
   readonly set: CharSet;
 }
 
-const REPEATED: Readonly<Record<Repeat, (link: SetLink) => Step>> = {
+const STEP_BY_QUANTIFIER: Readonly<Record<Quantifier, (link: SetItemContext) => MatchStep>> = {
   once:
     ({ set, state, next }) =>
     (at) =>
@@ -126,10 +126,10 @@ const REPEATED: Readonly<Record<Repeat, (link: SetLink) => Step>> = {
   '-': (link) => (at) => matchLazy(link, at),
 };
 
-function matchOptional({ set, slot, state, next }: SetLink, at: number): number {
-  const failed = state.memo?.marksOf(slot);
+function matchOptional({ set, slot, state, next }: SetItemContext, at: number): number {
+  const failed = state.memo?.failuresOf(slot);
   if (failed?.[at] === 1) return -1;
-  if (--state.steps < 0) state.spend();
+  if (--state.stepsLeft < 0) state.spend();
   if (at < state.subject.length && set[state.subject.charCodeAt(at)] === 1) {
     const end = next(at + 1);
     if (end >= 0) return end;
@@ -140,15 +140,15 @@ function matchOptional({ set, slot, state, next }: SetLink, at: number): number 
 }
 
 /** Greedy `*` and `+`: matches as many bytes as possible, then backtracks down to `min`, which is 0 or 1. */
-function matchGreedy(link: SetLink, from: number, min: number): number {
+function matchGreedy(link: SetItemContext, from: number, min: number): number {
   const { set, state, next } = link;
   if (state.memo !== undefined) return matchGreedyMemoized(link, state.memo, from, min);
   const subject = state.subject;
   const length = subject.length;
   let at = from;
   while (at < length && set[subject.charCodeAt(at)] === 1) at++;
-  state.steps -= at - from + 1;
-  if (state.steps < 0) state.spend();
+  state.stepsLeft -= at - from + 1;
+  if (state.stepsLeft < 0) state.spend();
   for (; at >= from + min; at--) {
     const end = next(at);
     if (end >= 0) return end;
@@ -162,19 +162,19 @@ function matchGreedy(link: SetLink, from: number, min: number): number {
  * position that it consumed, so all of them are marked.
  */
 function matchGreedyMemoized(
-  { set, slot, state, next }: SetLink,
+  { set, slot, state, next }: SetItemContext,
   memo: Memo,
   from: number,
   min: number,
 ): number {
-  const failed = memo.marksOf(slot);
+  const failed = memo.failuresOf(slot);
   if (failed[from] === 1) return -1;
   const { subject } = state;
   let at = from;
   while (at < subject.length && set[subject.charCodeAt(at)] === 1 && failed[++at] !== 1);
   const stop = at;
-  state.steps -= stop - from + 1;
-  if (state.steps < 0) state.spend();
+  state.stepsLeft -= stop - from + 1;
+  if (state.stepsLeft < 0) state.spend();
   if (failed[stop] === 1) at += min - 1;
   for (; at >= from + min; at--) {
     const end = next(at);
@@ -185,56 +185,59 @@ function matchGreedyMemoized(
 }
 
 /** Lazy `-`: matches as few bytes as possible, then extends one byte at a time. */
-function matchLazy({ set, slot, state, next }: SetLink, from: number): number {
+function matchLazy({ set, slot, state, next }: SetItemContext, from: number): number {
   const { subject } = state;
-  const failed = state.memo?.marksOf(slot);
+  const failed = state.memo?.failuresOf(slot);
   for (let at = from; ; at++) {
-    if (failed?.[at] === 1) return fail(failed, from, at);
-    if (--state.steps < 0) state.spend();
+    if (failed?.[at] === 1) return recordFailure(failed, from, at);
+    if (--state.stepsLeft < 0) state.spend();
     const end = next(at);
     if (end >= 0) return end;
-    if (at >= subject.length || set[subject.charCodeAt(at)] !== 1) return fail(failed, from, at);
+    if (at >= subject.length || set[subject.charCodeAt(at)] !== 1) return recordFailure(failed, from, at);
   }
 }
 
-function fail(failed: Uint8Array | undefined, from: number, to: number): -1 {
+function recordFailure(failed: Uint8Array | undefined, from: number, to: number): -1 {
   failed?.fill(1, from, to + 1);
   return -1;
 }
 
 /** Records the start of a capture. Backtracking needn't undo this, because every new attempt sets it again. */
-function open(index: number, state: MatchState, next: Step): Step {
+function openCaptureStep(index: number, state: MatchState, next: MatchStep): MatchStep {
   return (at) => {
     state.starts[index] = at;
     return next(at);
   };
 }
 
-function close(index: number, state: MatchState, next: Step): Step {
+function closeCaptureStep(index: number, state: MatchState, next: MatchStep): MatchStep {
   return (at) => {
     state.ends[index] = at;
     return next(at);
   };
 }
 
-function back(index: number, state: MatchState, next: Step): Step {
+function backReferenceStep(index: number, state: MatchState, next: MatchStep): MatchStep {
   return (at) => {
     const text = state.subject.slice(state.starts[index], state.ends[index]);
-    state.steps -= text.length + 1;
-    if (state.steps < 0) state.spend();
+    state.stepsLeft -= text.length + 1;
+    if (state.stepsLeft < 0) state.spend();
     return state.subject.startsWith(text, at) ? next(at + text.length) : -1;
   };
 }
 
-function balance({ open, close }: { open: number; close: number }, { slot, state, next }: Link): Step {
+function balanceStep(
+  { open, close }: { open: number; close: number },
+  { slot, state, next }: ItemContext,
+): MatchStep {
   return (from) => {
     const subject = state.subject;
     if (from >= subject.length || subject.charCodeAt(from) !== open) return -1;
-    const failed = state.memo?.marksOf(slot);
+    const failed = state.memo?.failuresOf(slot);
     if (failed?.[from] === 1) return -1;
     const after = balancedEnd(subject, from, { open, close });
-    state.steps -= (after < 0 ? subject.length : after) - from;
-    if (state.steps < 0) state.spend();
+    state.stepsLeft -= (after < 0 ? subject.length : after) - from;
+    if (state.stepsLeft < 0) state.spend();
     const end = after < 0 ? -1 : next(after);
     if (end < 0 && failed !== undefined) failed[from] = 1;
     return end;
@@ -258,7 +261,7 @@ function balancedEnd(
 }
 
 /** `%f`. As in C Lua, the subject is treated as having a NUL before its start and after its end. */
-function frontier(set: CharSet, state: MatchState, next: Step): Step {
+function frontierStep(set: CharSet, state: MatchState, next: MatchStep): MatchStep {
   return (at) => {
     const subject = state.subject;
     const before = at === 0 ? 0 : subject.charCodeAt(at - 1);

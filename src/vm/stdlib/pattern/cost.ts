@@ -16,14 +16,14 @@ type SetItem = Extract<Item, { kind: 'set' }>;
  * One pattern item, classified by its cost. `one` costs a single step. `run` costs one step per byte that it repeats
  * over. `runs` may backtrack, so it incurs the cost of all following items for every possible length of the repetition.
  */
-interface Part {
+interface CostItem {
   readonly kind: 'one' | 'run' | 'runs';
   readonly set: CharSet;
 }
 
 export class SearchCost {
   /** The items, in reverse order. */
-  readonly #parts: readonly Part[];
+  readonly #items: readonly CostItem[];
   /**
    * Whether a search takes linear time: its match attempts from all start positions, taken together, scan the subject
    * only once.
@@ -31,20 +31,20 @@ export class SearchCost {
   readonly #isLinear: boolean;
 
   constructor(items: readonly Item[]) {
-    this.#parts = partsOf(items);
-    this.#isLinear = this.#parts.every(({ kind }) => kind !== 'runs') && hasDisjointStart(items);
+    this.#items = toCostItems(items);
+    this.#isLinear = this.#items.every(({ kind }) => kind !== 'runs') && hasDisjointStart(items);
   }
 
   /** The total steps for attempts from `starts` positions. */
-  of(starts: number, runLength: RunLength): number {
-    return starts * this.aStart(starts, runLength);
+  totalSteps(starts: number, runLength: RunLength): number {
+    return starts * this.stepsPerAttempt(starts, runLength);
   }
 
   /** The steps per attempt, given that there are `starts` attempts. */
-  aStart(starts: number, runLength: RunLength): number {
-    if (this.#isLinear && starts > 1) return this.#parts.length + 2;
+  stepsPerAttempt(starts: number, runLength: RunLength): number {
+    if (this.#isLinear && starts > 1) return this.#items.length + 2;
     let attempt = 1;
-    for (const { kind, set } of this.#parts) {
+    for (const { kind, set } of this.#items) {
       const run = kind === 'one' ? 0 : runLength(set);
       attempt = kind === 'runs' ? (run + 1) * (attempt + 1) : attempt + run + 1;
     }
@@ -55,11 +55,11 @@ export class SearchCost {
    * Returns the maximum subject length for which a search never exceeds `limit` steps. `places` says whether the search
    * tries one start position or all of them.
    */
-  lengthWithin(limit: number, places: 'one' | 'all'): number {
+  maxLengthWithin(limit: number, places: 'one' | 'all'): number {
     let low = 0;
     for (let step = 2 ** 20; step >= 1; step /= 2) {
       const length = low + step;
-      if (this.of(places === 'one' ? 1 : length + 1, () => length) <= limit) low = length;
+      if (this.totalSteps(places === 'one' ? 1 : length + 1, () => length) <= limit) low = length;
     }
     return low;
   }
@@ -70,12 +70,12 @@ export class SearchCost {
  */
 export function startsWithWildcard(items: readonly Item[]): boolean {
   const first = firstItem(items);
-  if (first?.kind !== 'set' || first.repeat === 'once' || first.repeat === '?') return false;
+  if (first?.kind !== 'set' || first.quantifier === 'once' || first.quantifier === '?') return false;
   return !first.set.includes(0) && items.every(({ kind }) => kind !== 'back');
 }
 
-function partsOf(items: readonly Item[]): readonly Part[] {
-  const parts: Part[] = [];
+function toCostItems(items: readonly Item[]): readonly CostItem[] {
+  const parts: CostItem[] = [];
   let canFail = false;
   for (let i = items.length - 1; i >= 0; i--) {
     const item = items[i] as Item;
@@ -84,8 +84,8 @@ function partsOf(items: readonly Item[]): readonly Part[] {
       canFail ||= item.kind !== 'open' && item.kind !== 'close';
     } else {
       const isTold = !canFail || cannotStartWith(item.set, items, i + 1);
-      parts.push({ kind: item.repeat === 'once' ? 'one' : isTold ? 'run' : 'runs', set: item.set });
-      canFail ||= item.repeat === 'once' || item.repeat === '+';
+      parts.push({ kind: item.quantifier === 'once' ? 'one' : isTold ? 'run' : 'runs', set: item.set });
+      canFail ||= item.quantifier === 'once' || item.quantifier === '+';
     }
   }
   return parts;
@@ -98,7 +98,7 @@ function cannotStartWith(set: CharSet, items: readonly Item[], from: number): bo
     if (item.kind === 'end') return true;
     if (item.kind === 'open' || item.kind === 'close') continue;
     if (item.kind !== 'set' || overlap(set, item.set)) return false;
-    if (item.repeat === 'once' || item.repeat === '+') return true;
+    if (item.quantifier === 'once' || item.quantifier === '+') return true;
   }
   return true;
 }
@@ -113,8 +113,8 @@ function overlap(a: CharSet, b: CharSet): boolean {
  */
 function hasDisjointStart(items: readonly Item[]): boolean {
   const first = firstItem(items);
-  if (first?.kind !== 'set' || first.repeat !== 'once') return false;
-  const repeats = items.filter((item): item is SetItem => item.kind === 'set' && item.repeat !== 'once');
+  if (first?.kind !== 'set' || first.quantifier !== 'once') return false;
+  const repeats = items.filter((item): item is SetItem => item.kind === 'set' && item.quantifier !== 'once');
   return repeats.every(({ set }) => !overlap(set, first.set));
 }
 

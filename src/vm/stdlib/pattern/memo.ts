@@ -8,11 +8,11 @@
 const MAX_BYTES = 1 << 26;
 
 export class Memo {
-  readonly #marks: (Uint8Array | undefined)[];
+  readonly #failuresByItem: (Uint8Array | undefined)[];
   readonly #positionCount: number;
 
   constructor(items: number, subject: string) {
-    this.#marks = new Array<undefined>(items).fill(undefined);
+    this.#failuresByItem = new Array<undefined>(items).fill(undefined);
     this.#positionCount = subject.length + 1;
   }
 
@@ -21,7 +21,7 @@ export class Memo {
   }
 
   /** The item's failure marks: 1 at each position where it has failed. */
-  marksOf(item: number): Uint8Array {
-    return (this.#marks[item] ??= new Uint8Array(this.#positionCount));
+  failuresOf(item: number): Uint8Array {
+    return (this.#failuresByItem[item] ??= new Uint8Array(this.#positionCount));
   }
 }

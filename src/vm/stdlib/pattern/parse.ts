@@ -1,13 +1,18 @@
 /**
  * Parses a Lua 5.1 pattern into items. Lua only reports a malformed part when matching reaches it, so such a part
- * becomes a final `fault` item that raises the error. As in C Lua, a NUL ends the pattern.
+ * becomes a final `errorItem` item that raises the error. As in C Lua, a NUL ends the pattern.
  */
-import { ANY, bracket, type CharSet, escaped, onlyMember, single } from './char-set.ts';
+import { ANY, type CharSet, escapeClassSet, onlyMember, parseBracketSet, singleByteSet } from './char-set.ts';
 
-export type Repeat = 'once' | '*' | '+' | '-' | '?';
+export type Quantifier = 'once' | '*' | '+' | '-' | '?';
 
 export type Item =
-  | { readonly kind: 'set'; readonly set: CharSet; readonly only: number; readonly repeat: Repeat }
+  | {
+      readonly kind: 'set';
+      readonly set: CharSet;
+      readonly singleByte: number;
+      readonly quantifier: Quantifier;
+    }
   | { readonly kind: 'open'; readonly index: number; readonly isPosition: boolean }
   | { readonly kind: 'close'; readonly index: number }
   | { readonly kind: 'back'; readonly index: number; readonly isPosition: boolean }
@@ -27,7 +32,7 @@ export interface ParsedPattern {
 /** The maximum number of captures in a pattern (LUA_MAXCAPTURES in lstrlib.c). */
 const MAX_CAPTURES = 32;
 
-const REPEATS: ReadonlyMap<string, Repeat> = new Map([
+const QUANTIFIERS: ReadonlyMap<string, Quantifier> = new Map([
   ['*', '*'],
   ['+', '+'],
   ['-', '-'],
@@ -43,104 +48,104 @@ class Parser {
   readonly #text: string;
   readonly #items: Item[] = [];
   readonly #captures: CaptureKind[] = [];
-  #at = 0;
+  #offset = 0;
 
   constructor(text: string) {
     this.#text = text;
   }
 
   parse(): ParsedPattern {
-    while (this.#at < this.#text.length) {
-      const item = this.#next();
+    while (this.#offset < this.#text.length) {
+      const item = this.#parseItem();
       this.#items.push(item);
       if (item.kind === 'fault') break;
     }
     return { items: this.#items, captures: this.#captures };
   }
 
-  #next(): Item {
+  #parseItem(): Item {
     const text = this.#text;
-    const at = this.#at;
+    const at = this.#offset;
     switch (text[at]) {
       case '(':
-        return this.#open(text[at + 1] === ')');
+        return this.#openCapture(text[at + 1] === ')');
       case ')':
-        return this.#close();
+        return this.#closeCapture();
       case '$':
-        if (at + 1 !== text.length) return this.#repeated();
-        this.#at++;
+        if (at + 1 !== text.length) return this.#parseQuantifiedClass();
+        this.#offset++;
         return { kind: 'end' };
       case '%':
-        return this.#escape(text[at + 1] ?? '');
+        return this.#parseEscape(text[at + 1] ?? '');
       default:
-        return this.#repeated();
+        return this.#parseQuantifiedClass();
     }
   }
 
-  #open(isPosition: boolean): Item {
+  #openCapture(isPosition: boolean): Item {
     const index = this.#captures.length;
-    if (index >= MAX_CAPTURES) return fault('too many captures');
+    if (index >= MAX_CAPTURES) return errorItem('too many captures');
     this.#captures.push(isPosition ? 'position' : 'unfinished');
-    this.#at += isPosition ? 2 : 1;
+    this.#offset += isPosition ? 2 : 1;
     return { kind: 'open', index, isPosition };
   }
 
-  #close(): Item {
+  #closeCapture(): Item {
     const index = this.#captures.lastIndexOf('unfinished');
-    if (index < 0) return fault('invalid pattern capture');
+    if (index < 0) return errorItem('invalid pattern capture');
     this.#captures[index] = 'text';
-    this.#at++;
+    this.#offset++;
     return { kind: 'close', index };
   }
 
-  #escape(letter: string): Item {
-    if (letter === 'b') return this.#balance();
-    if (letter === 'f') return this.#frontier();
-    if (letter < '0' || letter > '9' || letter === '') return this.#repeated();
+  #parseEscape(letter: string): Item {
+    if (letter === 'b') return this.#parseBalance();
+    if (letter === 'f') return this.#parseFrontier();
+    if (letter < '0' || letter > '9' || letter === '') return this.#parseQuantifiedClass();
     const index = Number(letter) - 1;
     const kind = this.#captures[index];
-    if (kind === undefined || kind === 'unfinished') return fault('invalid capture index');
-    this.#at += 2;
+    if (kind === undefined || kind === 'unfinished') return errorItem('invalid capture index');
+    this.#offset += 2;
     return { kind: 'back', index, isPosition: kind === 'position' };
   }
 
-  #balance(): Item {
-    const at = this.#at + 2;
-    if (at + 1 >= this.#text.length) return fault('unbalanced pattern');
-    this.#at += 4;
+  #parseBalance(): Item {
+    const at = this.#offset + 2;
+    if (at + 1 >= this.#text.length) return errorItem('unbalanced pattern');
+    this.#offset += 4;
     return { kind: 'balance', open: this.#text.charCodeAt(at), close: this.#text.charCodeAt(at + 1) };
   }
 
-  #frontier(): Item {
-    const open = this.#at + 2;
-    if (this.#text[open] !== '[') return fault("missing '[' after '%f' in pattern");
+  #parseFrontier(): Item {
+    const open = this.#offset + 2;
+    if (this.#text[open] !== '[') return errorItem("missing '[' after '%f' in pattern");
     const end = this.#bracketEnd(open);
     if (end < 0) return MISSING_BRACKET;
-    this.#at = end;
-    return { kind: 'frontier', set: bracket(this.#text, open, end - 1) };
+    this.#offset = end;
+    return { kind: 'frontier', set: parseBracketSet(this.#text, open, end - 1) };
   }
 
   /** Parses a character class and its optional quantifier. */
-  #repeated(): Item {
+  #parseQuantifiedClass(): Item {
     const text = this.#text;
-    const at = this.#at;
+    const at = this.#offset;
     let set: CharSet;
     if (text[at] === '[') {
       const end = this.#bracketEnd(at);
       if (end < 0) return MISSING_BRACKET;
-      set = bracket(text, at, end - 1);
-      this.#at = end;
+      set = parseBracketSet(text, at, end - 1);
+      this.#offset = end;
     } else if (text[at] === '%') {
-      if (at + 1 >= text.length) return fault("malformed pattern (ends with '%')");
-      set = escaped(text.charCodeAt(at + 1));
-      this.#at += 2;
+      if (at + 1 >= text.length) return errorItem("malformed pattern (ends with '%')");
+      set = escapeClassSet(text.charCodeAt(at + 1));
+      this.#offset += 2;
     } else {
-      set = text[at] === '.' ? ANY : single(text.charCodeAt(at));
-      this.#at++;
+      set = text[at] === '.' ? ANY : singleByteSet(text.charCodeAt(at));
+      this.#offset++;
     }
-    const repeat = REPEATS.get(text[this.#at] ?? '') ?? 'once';
-    if (repeat !== 'once') this.#at++;
-    return { kind: 'set', set, only: onlyMember(set), repeat };
+    const quantifier = QUANTIFIERS.get(text[this.#offset] ?? '') ?? 'once';
+    if (quantifier !== 'once') this.#offset++;
+    return { kind: 'set', set, singleByte: onlyMember(set), quantifier };
   }
 
   /** The position after the `]` that closes the `[` at `open`, or -1 if there is none (classend). */
@@ -156,8 +161,8 @@ class Parser {
   }
 }
 
-const MISSING_BRACKET = fault("malformed pattern (missing ']')");
+const MISSING_BRACKET = errorItem("malformed pattern (missing ']')");
 
-function fault(message: string): Item {
+function errorItem(message: string): Item {
   return { kind: 'fault', message };
 }

@@ -1,6 +1,6 @@
 /** A per-VM cache of compiled patterns, keyed by their source. */
 import { Pattern } from './pattern.ts';
-import type { Charge } from './search-budget.ts';
+import type { FuelCharger } from './search-budget.ts';
 
 /**
  * The maximum number of patterns in each cache. Most scripts use only a few, but a script that generates patterns must
@@ -20,7 +20,7 @@ export class PatternCache {
    * substring, which V8 would have to hash on every call.
    */
   readonly #anchored = new Map<string, Pattern>();
-  readonly #charge: Charge;
+  readonly #charge: FuelCharger;
   /**
    * A ring buffer of the most recently used patterns. Only the patterns in it keep a reference to the string that they
    * last searched, so that older strings can be garbage-collected. It holds several patterns because `gsub` still needs
@@ -29,7 +29,7 @@ export class PatternCache {
   readonly #recent: (Pattern | undefined)[] = new Array<undefined>(RECENT_COUNT).fill(undefined);
   #nextRecentIndex = 0;
 
-  constructor(charge: Charge = () => {}) {
+  constructor(charge: FuelCharger = () => {}) {
     this.#charge = charge;
   }
 
@@ -39,12 +39,12 @@ export class PatternCache {
    */
   get(text: string, isAnchored = false): Pattern {
     const start = isAnchored ? 1 : 0;
-    if (text.length > MAX_CACHED_LENGTH) return this.#make(text.slice(start));
+    if (text.length > MAX_CACHED_LENGTH) return this.#compile(text.slice(start));
     const patterns = isAnchored ? this.#anchored : this.#patterns;
     let pattern = patterns.get(text);
     if (pattern === undefined) {
       if (patterns.size >= MAX_PATTERNS) patterns.clear();
-      pattern = this.#make(text.slice(start));
+      pattern = this.#compile(text.slice(start));
       patterns.set(text, pattern);
     }
     if (!this.#recent.includes(pattern)) this.#remember(pattern);
@@ -57,7 +57,7 @@ export class PatternCache {
     this.#nextRecentIndex = (this.#nextRecentIndex + 1) % RECENT_COUNT;
   }
 
-  #make(text: string): Pattern {
+  #compile(text: string): Pattern {
     this.#charge(text.length * FUEL_PER_BYTE);
     const nul = text.indexOf('\0');
     return new Pattern(nul < 0 ? text : text.slice(0, nul), this.#charge);

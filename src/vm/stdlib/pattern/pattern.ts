@@ -3,29 +3,29 @@
  * equivalent one exists and the search can't take long.
  */
 import { raise } from '../../error/error.ts';
-import { detached } from '../../runtime/long-string.ts';
+import { detachSubstring } from '../../runtime/long-string.ts';
 import type { LuaValue } from '../../value/value.ts';
 import { buildMatcher, type MatchState } from './compile.ts';
 import { startsWithWildcard } from './cost.ts';
 import { type CaptureKind, type Item, type ParsedPattern, parsePattern } from './parse.ts';
 import { regexpSource } from './regexp.ts';
-import { type Charge, SearchBudget } from './search-budget.ts';
+import { type FuelCharger, SearchBudget } from './search-budget.ts';
 
 /** A RegExp is only created after this many uses, because compiling it takes time. */
-const WARM_USES = 2;
+const USES_BEFORE_REGEXP = 2;
 
 /**
  * Recognises a pattern that is a single class, optionally with `+` and optionally captured, such as `%w+`, `([^,]+)` or
  * `%s`.
  */
-function onlyClass(items: readonly Item[]): OnlyClass | undefined {
+function findSingleClass(items: readonly Item[]): SingleClass | undefined {
   const inside = items.length === 3 && items[0]?.kind === 'open' && items[2]?.kind === 'close';
   const item = items[inside ? 1 : 0];
   if ((items.length !== 1 && !inside) || item?.kind !== 'set') return undefined;
-  return item.repeat === 'once' || item.repeat === '+' ? item : undefined;
+  return item.quantifier === 'once' || item.quantifier === '+' ? item : undefined;
 }
 
-type OnlyClass = Extract<Item, { kind: 'set' }>;
+type SingleClass = Extract<Item, { kind: 'set' }>;
 
 /** A pattern without its `^` anchor. `start`, `end` and the captures describe the last match. */
 export class Pattern {
@@ -33,9 +33,9 @@ export class Pattern {
   start = 0;
   /** The position after the last match. */
   end = 0;
-  readonly #kinds: readonly CaptureKind[];
+  readonly #captureKinds: readonly CaptureKind[];
   readonly #state: MatchState;
-  readonly #step: (at: number) => number;
+  readonly #matcher: (at: number) => number;
   readonly #parsed: ParsedPattern;
   readonly #budget: SearchBudget;
   /** Whether the pattern starts with `.*` or similar. Computed on the first search. */
@@ -44,51 +44,51 @@ export class Pattern {
    * Set if the pattern is a single character class, such as `[^,]+`, which scripts use to split strings. For these
    * patterns, a loop over the bytes finds each match twice as fast as a RegExp.
    */
-  readonly #onlyClass: OnlyClass | undefined;
-  #uses = 0;
-  #searching: RegExp | undefined;
-  #sticky: RegExp | undefined;
+  readonly #singleClass: SingleClass | undefined;
+  #useCount = 0;
+  #searchRegExp: RegExp | undefined;
+  #stickyRegExp: RegExp | undefined;
   /** The RegExp's match, or undefined if our matcher made the last match. */
-  #found: RegExpExecArray | undefined;
+  #regExpMatch: RegExpExecArray | undefined;
 
-  constructor(text: string, charge: Charge = () => {}) {
+  constructor(text: string, charge: FuelCharger = () => {}) {
     this.#parsed = parsePattern(text);
-    this.#kinds = this.#parsed.captures;
+    this.#captureKinds = this.#parsed.captures;
     const { items } = this.#parsed;
     this.#budget = new SearchBudget(items, charge);
-    this.#onlyClass = this.#kinds[0] === 'position' ? undefined : onlyClass(items);
+    this.#singleClass = this.#captureKinds[0] === 'position' ? undefined : findSingleClass(items);
     this.#state = {
       subject: '',
-      starts: this.#kinds.map(() => 0),
-      ends: this.#kinds.map(() => 0),
-      steps: 0,
+      starts: this.#captureKinds.map(() => 0),
+      ends: this.#captureKinds.map(() => 0),
+      stepsLeft: 0,
       spend: () => this.#budget.spend(this.#state),
       memo: undefined,
     };
-    this.#step = buildMatcher(items, this.#state);
+    this.#matcher = buildMatcher(items, this.#state);
   }
 
   get captureCount(): number {
-    return this.#kinds.length;
+    return this.#captureKinds.length;
   }
 
   /** Finds the first match at `from` or later. */
   search(subject: string, from: number): boolean {
-    if (this.#onlyClass !== undefined) return this.#findClass(this.#onlyClass, subject, from);
+    if (this.#singleClass !== undefined) return this.#findClass(this.#singleClass, subject, from);
     if ((this.#startsWithWildcard ??= startsWithWildcard(this.#parsed.items)))
       return this.matchAt(subject, from);
-    if (++this.#uses > WARM_USES) {
-      if (this.#uses === WARM_USES + 1) this.#warm();
-      if (this.#searching !== undefined && this.#budget.allowsRegExp(subject, subject.length - from + 1))
-        return this.#execute(this.#searching, subject, from);
+    if (++this.#useCount > USES_BEFORE_REGEXP) {
+      if (this.#useCount === USES_BEFORE_REGEXP + 1) this.#compileRegExps();
+      if (this.#searchRegExp !== undefined && this.#budget.allowsRegExp(subject, subject.length - from + 1))
+        return this.#execute(this.#searchRegExp, subject, from);
     }
-    this.#found = undefined;
+    this.#regExpMatch = undefined;
     const state = this.#state;
     this.#budget.begin(state, subject);
     for (let at = from; at <= subject.length; at++) {
-      if (--state.steps < 0) state.spend();
-      const end = this.#step(at);
-      if (end >= 0) return this.#matched(at, end);
+      if (--state.stepsLeft < 0) state.spend();
+      const end = this.#matcher(at);
+      if (end >= 0) return this.#recordMatch(at, end);
     }
     return false;
   }
@@ -98,80 +98,81 @@ export class Pattern {
    * undefined if a RegExp can't be used, or if `template` refers to a capture that the pattern doesn't have.
    */
   regExpForAll(subject: string, template: readonly (string | number)[]): RegExp | undefined {
-    if (this.#searching === undefined) return undefined;
-    if (template.some((piece) => typeof piece === 'number' && piece > this.#kinds.length)) return undefined;
-    return this.#budget.allowsRegExp(subject, subject.length + 1) ? this.#searching : undefined;
+    if (this.#searchRegExp === undefined) return undefined;
+    if (template.some((piece) => typeof piece === 'number' && piece > this.#captureKinds.length))
+      return undefined;
+    return this.#budget.allowsRegExp(subject, subject.length + 1) ? this.#searchRegExp : undefined;
   }
 
   chargeForAttempts(count: number): void {
-    this.#budget.settle(count, 0);
+    this.#budget.chargeRegExpSearch(count, 0);
   }
 
   /** Matches only at position `at`. */
   matchAt(subject: string, at: number): boolean {
-    if (++this.#uses > WARM_USES) {
-      if (this.#uses === WARM_USES + 1) this.#warm();
-      if (this.#sticky !== undefined && this.#budget.allowsRegExp(subject, 1))
-        return this.#execute(this.#sticky, subject, at);
+    if (++this.#useCount > USES_BEFORE_REGEXP) {
+      if (this.#useCount === USES_BEFORE_REGEXP + 1) this.#compileRegExps();
+      if (this.#stickyRegExp !== undefined && this.#budget.allowsRegExp(subject, 1))
+        return this.#execute(this.#stickyRegExp, subject, at);
     }
-    this.#found = undefined;
+    this.#regExpMatch = undefined;
     this.#budget.begin(this.#state, subject);
-    const end = this.#step(at);
-    return end >= 0 && this.#matched(at, end);
+    const end = this.#matcher(at);
+    return end >= 0 && this.#recordMatch(at, end);
   }
 
   /** Returns a capture by 0-based index. If the pattern has no captures, index 0 is the whole match. */
   capture(index: number): LuaValue {
-    const kind = this.#kinds[index];
+    const kind = this.#captureKinds[index];
     if (kind === undefined) {
-      if (index !== 0 || this.#kinds.length > 0) raise('invalid capture index');
-      return this.whole();
+      if (index !== 0 || this.#captureKinds.length > 0) raise('invalid capture index');
+      return this.matchedText();
     }
-    const found = this.#found;
-    if (found !== undefined) return detached(found[index + 1] as string, found.input.length);
+    const found = this.#regExpMatch;
+    if (found !== undefined) return detachSubstring(found[index + 1] as string, found.input.length);
     const { subject, starts, ends } = this.#state;
-    if (kind === 'text') return detached(subject.slice(starts[index], ends[index]), subject.length);
+    if (kind === 'text') return detachSubstring(subject.slice(starts[index], ends[index]), subject.length);
     if (kind === 'unfinished') raise('unfinished capture');
     return (starts[index] as number) + 1;
   }
 
   /** The text of the whole match. */
-  whole(): string {
-    const subject = this.#found?.input ?? this.#state.subject;
-    return detached(subject.slice(this.start, this.end), subject.length);
+  matchedText(): string {
+    const subject = this.#regExpMatch?.input ?? this.#state.subject;
+    return detachSubstring(subject.slice(this.start, this.end), subject.length);
   }
 
   /** Appends all captures to `into`. If the pattern has none and `orWhole` is true, appends the whole match. */
   pushCaptures(into: LuaValue[], orWhole: boolean): LuaValue[] {
-    const count = this.#kinds.length;
-    if (count === 0 && orWhole) into.push(this.whole());
+    const count = this.#captureKinds.length;
+    if (count === 0 && orWhole) into.push(this.matchedText());
     for (let i = 0; i < count; i++) into.push(this.capture(i));
     return into;
   }
 
   /** Drops the references to the subject and the match. */
   release(): void {
-    this.#found = undefined;
+    this.#regExpMatch = undefined;
     this.#state.subject = '';
     this.#state.memo = undefined;
     this.#budget.release();
   }
 
-  #findClass({ set, repeat }: OnlyClass, subject: string, from: number): boolean {
+  #findClass({ set, quantifier }: SingleClass, subject: string, from: number): boolean {
     const { length } = subject;
     let start = from;
     while (start < length && set[subject.charCodeAt(start)] === 0) start++;
     if (start >= length) return false;
     let end = start + 1;
-    if (repeat === '+') while (end < length && set[subject.charCodeAt(end)] === 1) end++;
-    this.#found = undefined;
+    if (quantifier === '+') while (end < length && set[subject.charCodeAt(end)] === 1) end++;
+    this.#regExpMatch = undefined;
     this.#state.subject = subject;
     this.#state.starts[0] = start;
     this.#state.ends[0] = end;
-    return this.#matched(start, end);
+    return this.#recordMatch(start, end);
   }
 
-  #matched(start: number, end: number): true {
+  #recordMatch(start: number, end: number): true {
     this.start = start;
     this.end = end;
     return true;
@@ -181,21 +182,21 @@ export class Pattern {
     regexp.lastIndex = from;
     const found = regexp.exec(subject);
     if (found === null) {
-      this.#budget.settle(regexp.sticky ? 1 : subject.length - from + 1, 0);
+      this.#budget.chargeRegExpSearch(regexp.sticky ? 1 : subject.length - from + 1, 0);
       return false;
     }
     const { length } = found[0] as string;
-    this.#budget.settle(found.index - from + 1, length);
-    this.#found = found;
+    this.#budget.chargeRegExpSearch(found.index - from + 1, length);
+    this.#regExpMatch = found;
     this.start = found.index;
     this.end = found.index + length;
     return true;
   }
 
-  #warm(): void {
+  #compileRegExps(): void {
     const source = regexpSource(this.#parsed);
     if (source === undefined) return;
-    this.#searching = new RegExp(source, 'g');
-    this.#sticky = new RegExp(source, 'y');
+    this.#searchRegExp = new RegExp(source, 'g');
+    this.#stickyRegExp = new RegExp(source, 'y');
   }
 }

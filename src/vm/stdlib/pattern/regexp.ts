@@ -4,29 +4,38 @@
  * captures or errors can't be translated.
  */
 import type { CharSet } from './char-set.ts';
-import type { Item, ParsedPattern, Repeat } from './parse.ts';
+import type { Item, ParsedPattern, Quantifier } from './parse.ts';
 
 /** Longer patterns are not worth compiling. */
 const MAX_ITEMS = 200;
 
-const REPEATS: Readonly<Record<Repeat, string>> = { once: '', '*': '*', '+': '+', '-': '*?', '?': '?' };
+const REGEXP_QUANTIFIERS: Readonly<Record<Quantifier, string>> = {
+  once: '',
+  '*': '*',
+  '+': '+',
+  '-': '*?',
+  '?': '?',
+};
 
 /** The source of an equivalent RegExp (without the flags `u` and `m`), or undefined if there is none. */
 export function regexpSource(parsed: ParsedPattern): string | undefined {
   if (parsed.items.length > MAX_ITEMS || parsed.captures.some((kind) => kind !== 'text')) return undefined;
   let source = '';
   for (const item of parsed.items) {
-    const part = partOf(item);
+    const part = itemSource(item);
     if (part === undefined) return undefined;
     source += part;
   }
   return source;
 }
 
-function partOf(item: Item): string | undefined {
+function itemSource(item: Item): string | undefined {
   switch (item.kind) {
     case 'set':
-      return (item.only >= 0 ? byte(item.only) : setSource(item.set)) + REPEATS[item.repeat];
+      return (
+        (item.singleByte >= 0 ? byteSource(item.singleByte) : setSource(item.set)) +
+        REGEXP_QUANTIFIERS[item.quantifier]
+      );
     case 'open':
       return item.isPosition ? undefined : '(';
     case 'close':
@@ -48,10 +57,10 @@ function partOf(item: Item): string | undefined {
 /** `%f`. As in C Lua, the subject is treated as having a NUL before its start and after its end. */
 function frontierSource(set: CharSet): string {
   const source = setSource(set);
-  return set[0] === 1 ? `(?<=${complement(set)})(?=${source}|$)` : `(?<!${source})(?=${source})`;
+  return set[0] === 1 ? `(?<=${complementSource(set)})(?=${source}|$)` : `(?<!${source})(?=${source})`;
 }
 
-function complement(set: CharSet): string {
+function complementSource(set: CharSet): string {
   return setSource(set.map((flag) => 1 - flag));
 }
 
@@ -62,12 +71,12 @@ function setSource(set: CharSet): string {
     const end = set.indexOf(0, from);
     const to = end < 0 ? 255 : end - 1;
     if (from === 0 && to === 255) return '[^]';
-    source += from === to ? byte(from) : `${byte(from)}-${byte(to)}`;
+    source += from === to ? byteSource(from) : `${byteSource(from)}-${byteSource(to)}`;
     from = end < 0 ? -1 : set.indexOf(1, end);
   }
   return `[${source}]`;
 }
 
-function byte(code: number): string {
+function byteSource(code: number): string {
   return `\\x${code < 16 ? '0' : ''}${code.toString(16)}`;
 }

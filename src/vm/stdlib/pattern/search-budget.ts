@@ -10,19 +10,19 @@ import { Memo } from './memo.ts';
 import type { Item } from './parse.ts';
 
 /** Charges fuel. May throw to stop the script. */
-export type Charge = (units: number) => void;
+export type FuelCharger = (units: number) => void;
 
 /** If a RegExp search could take more steps than this (a few milliseconds), our matcher is used instead. */
 const MAX_REGEXP_STEPS = 2 ** 22;
 /** A RegExp search that can't exceed this many steps costs no fuel. */
-const FREE_STEPS = 2 ** 13;
+const MAX_UNCHARGED_STEPS = 2 ** 13;
 /**
  * One unit of fuel pays for 2^shift steps. There are separate shifts for a RegExp search, for the scan of the subject
  * that estimates a search's cost, and for our own matcher.
  */
-const REGEXP_SHIFT = 8;
-const ESTIMATE_SHIFT = 6;
-const MATCHER_SHIFT = 2;
+const REGEXP_FUEL_SHIFT = 8;
+const ESTIMATE_FUEL_SHIFT = 6;
+const MATCHER_FUEL_SHIFT = 2;
 /** The maximum subject length for a RegExp search. A longer subject could overflow V8's backtracking stack. */
 const MAX_REGEXP_SUBJECT = 2 ** 20;
 
@@ -35,21 +35,21 @@ const STEPS_PER_CHARGE = 4096;
 const MAX_STEPS = 2 ** 25;
 const MAX_STEPS_PER_POSITION = 8;
 
-/** The subject lengths up to which a RegExp search costs no fuel (`free`), and is always fast enough (`safe`). */
-interface Lengths {
-  readonly free: number;
-  readonly safe: number;
+/** The subject lengths up to which a RegExp search costs no fuel (`maxUnchargedLength`), and is always fast enough (`maxSafeLength`). */
+interface LengthLimits {
+  readonly maxUnchargedLength: number;
+  readonly maxSafeLength: number;
 }
 
 /** A pattern's cost model, built when its RegExp is first used. */
 interface Estimate {
   readonly cost: SearchCost;
-  readonly lengths: Readonly<Record<'one' | 'all', Lengths>>;
+  readonly lengths: Readonly<Record<'one' | 'all', LengthLimits>>;
 }
 
 export class SearchBudget {
   readonly #items: readonly Item[];
-  readonly #charge: Charge;
+  readonly #charge: FuelCharger;
   #estimate: Estimate | undefined = undefined;
   /** The estimated steps per RegExp attempt, or 0 if the search is free. */
   #stepsPerAttempt = 0;
@@ -61,30 +61,32 @@ export class SearchBudget {
   #worstCaseSteps = 0;
   #stepsTaken = 0;
 
-  constructor(items: readonly Item[], charge: Charge) {
+  constructor(items: readonly Item[], charge: FuelCharger) {
     this.#items = items;
     this.#charge = charge;
   }
 
-  /** Whether a RegExp may search this subject from `starts` positions. Call `settle` after the search. */
+  /** Whether a RegExp may search this subject from `starts` positions. Call `chargeRegExpSearch` after the search. */
   allowsRegExp(subject: string, starts: number): boolean {
     const { length } = subject;
     const { cost, lengths } = (this.#estimate ??= estimateOf(this.#items));
-    const { free, safe } = starts === 1 ? lengths.one : lengths.all;
+    const { maxUnchargedLength, maxSafeLength } = starts === 1 ? lengths.one : lengths.all;
     this.#stepsPerAttempt = 0;
-    if (length <= free) return true;
+    if (length <= maxUnchargedLength) return true;
     if (length > MAX_REGEXP_SUBJECT) return false;
     const price =
-      length <= safe ? this.#worstCase(cost, length, starts) : this.#estimateFor(cost, subject, starts);
+      length <= maxSafeLength
+        ? this.#worstCase(cost, length, starts)
+        : this.#estimateFor(cost, subject, starts);
     if (starts * price > MAX_REGEXP_STEPS) return false;
     this.#stepsPerAttempt = price;
     return true;
   }
 
   /** Charges fuel for a RegExp search that tried `tried` positions and matched `matched` bytes. */
-  settle(tried: number, matched: number): void {
+  chargeRegExpSearch(tried: number, matched: number): void {
     const steps = this.#stepsPerAttempt === 0 ? 0 : this.#stepsPerAttempt * tried + matched;
-    if (steps > 0) this.#charge(steps >>> REGEXP_SHIFT);
+    if (steps > 0) this.#charge(steps >>> REGEXP_FUEL_SHIFT);
   }
 
   /**
@@ -93,7 +95,7 @@ export class SearchBudget {
    */
   #worstCase(cost: SearchCost, length: number, starts: number): number {
     const key = starts > 1 ? length : -length;
-    if (key !== this.#worstCaseKey) this.#worstCaseSteps = cost.aStart(starts, () => length);
+    if (key !== this.#worstCaseKey) this.#worstCaseSteps = cost.stepsPerAttempt(starts, () => length);
     this.#worstCaseKey = key;
     return this.#worstCaseSteps;
   }
@@ -105,9 +107,9 @@ export class SearchBudget {
     // equal copies of a string byte by byte.
     this.#estimatedSubject = subject;
     if (isKnown) return this.#estimatedSteps;
-    this.#charge(subject.length >> ESTIMATE_SHIFT);
+    this.#charge(subject.length >> ESTIMATE_FUEL_SHIFT);
     this.#isEstimatedForAll = starts > 1;
-    this.#estimatedSteps = cost.aStart(starts, (set) => longestRun(set, subject));
+    this.#estimatedSteps = cost.stepsPerAttempt(starts, (set) => longestRun(set, subject));
     return this.#estimatedSteps;
   }
 
@@ -120,7 +122,7 @@ export class SearchBudget {
   begin(state: MatchState, subject: string): void {
     if (state.memo !== undefined && state.subject !== subject) state.memo = undefined;
     state.subject = subject;
-    state.steps = STEPS_PER_CHARGE;
+    state.stepsLeft = STEPS_PER_CHARGE;
     this.#stepsTaken = 0;
   }
 
@@ -128,13 +130,13 @@ export class SearchBudget {
   spend(state: MatchState): void {
     // A memo cannot be used with back references, because then a match depends on earlier items.
     const items = this.#items.some(({ kind }) => kind === 'back') ? 0 : this.#items.length;
-    state.steps = STEPS_PER_CHARGE;
+    state.stepsLeft = STEPS_PER_CHARGE;
     this.#stepsTaken += STEPS_PER_CHARGE;
     const places = Math.max(1, items) * state.subject.length;
     if (this.#stepsTaken > MAX_STEPS + MAX_STEPS_PER_POSITION * places) raise('pattern too complex');
     if (state.memo === undefined && items > 0 && Memo.isAffordable(items, state.subject))
       state.memo = new Memo(items, state.subject);
-    this.#charge(STEPS_PER_CHARGE >> MATCHER_SHIFT);
+    this.#charge(STEPS_PER_CHARGE >> MATCHER_FUEL_SHIFT);
   }
 }
 
@@ -143,9 +145,9 @@ function estimateOf(items: readonly Item[]): Estimate {
   return { cost, lengths: { one: lengthsOf(cost, 'one'), all: lengthsOf(cost, 'all') } };
 }
 
-function lengthsOf(cost: SearchCost, places: 'one' | 'all'): Lengths {
+function lengthsOf(cost: SearchCost, places: 'one' | 'all'): LengthLimits {
   return {
-    free: cost.lengthWithin(FREE_STEPS, places),
-    safe: cost.lengthWithin(MAX_REGEXP_STEPS, places),
+    maxUnchargedLength: cost.maxLengthWithin(MAX_UNCHARGED_STEPS, places),
+    maxSafeLength: cost.maxLengthWithin(MAX_REGEXP_STEPS, places),
   };
 }

@@ -3,7 +3,7 @@
  * Lua, an invalid directive only raises its error when formatting reaches it, after checking that it has an argument.
  */
 import { untilNul } from '../../../base/error-reply.ts';
-import { exponentialFormat, fixedFormat, formatG, generalFormat } from '../../../base/number/number.ts';
+import { formatExponential, formatFixed, formatG, formatGeneral } from '../../../base/number/number.ts';
 import { badArgument, raise } from '../../error/error.ts';
 import { checkNumber, checkString } from '../../runtime/argument.ts';
 import type { LuaHost } from '../../runtime/builtin.ts';
@@ -13,7 +13,7 @@ import type { LuaValue } from '../../value/value.ts';
 
 interface Directive {
   /** Text before the directive. */
-  readonly before: string;
+  readonly precedingText: string;
   readonly leftAlign: boolean;
   readonly plus: boolean;
   readonly space: boolean;
@@ -24,13 +24,13 @@ interface Directive {
   readonly precision: number;
   readonly conversion: string;
   /** The error message, if the directive is invalid. */
-  readonly fault: string | undefined;
+  readonly errorMessage: string | undefined;
 }
 
 /** A parsed format. */
 export interface ParsedFormat {
   readonly directives: readonly Directive[];
-  readonly after: string;
+  readonly trailingText: string;
 }
 
 type Converter = (directive: Directive, value: LuaValue, position: number, host: LuaHost) => string;
@@ -80,14 +80,14 @@ export function formatString(host: LuaHost, cache: FormatCache, args: readonly L
   let position = 1;
   for (const directive of format.directives) {
     if (++position > args.length) badArgument(position, 'no value');
-    if (directive.fault !== undefined) raise(directive.fault);
+    if (directive.errorMessage !== undefined) raise(directive.errorMessage);
     const convert = CONVERTERS.get(directive.conversion) as Converter;
-    out += directive.before + convert(directive, args[position - 1], position, host);
+    out += directive.precedingText + convert(directive, args[position - 1], position, host);
   }
-  return host.joined(out + format.after);
+  return host.joined(out + format.trailingText);
 }
 
-const DIRECTIVE = /([-+ #0]*)(\d{0,2})(\.\d{0,2})?/y;
+const DIRECTIVE_PATTERN = /([-+ #0]*)(\d{0,2})(\.\d{0,2})?/y;
 /** A directive can have up to five flags. More than that raises the error "repeated flags", as in lstrlib.c. */
 const MAX_FLAGS = 5;
 
@@ -96,7 +96,7 @@ function parseFormat(text: string): ParsedFormat {
   let before = '';
   for (let at = 0; at < text.length && directives.length < MAX_DIRECTIVES; ) {
     const percent = text.indexOf('%', at);
-    if (percent < 0) return { directives, after: before + text.slice(at) };
+    if (percent < 0) return { directives, trailingText: before + text.slice(at) };
     before += text.slice(at, percent);
     at = percent + 1;
     if (text[at] === '%') {
@@ -104,19 +104,19 @@ function parseFormat(text: string): ParsedFormat {
       at++;
       continue;
     }
-    DIRECTIVE.lastIndex = at;
-    const parts = DIRECTIVE.exec(text) as RegExpExecArray;
+    DIRECTIVE_PATTERN.lastIndex = at;
+    const parts = DIRECTIVE_PATTERN.exec(text) as RegExpExecArray;
     at += parts[0].length + 1;
     directives.push(directiveOf(before, parts, text[at - 1] ?? ''));
     before = '';
   }
-  return { directives, after: before };
+  return { directives, trailingText: before };
 }
 
-function directiveOf(before: string, parts: RegExpExecArray, conversion: string): Directive {
+function directiveOf(precedingText: string, parts: RegExpExecArray, conversion: string): Directive {
   const flags = parts[1] as string;
   return {
-    before,
+    precedingText,
     leftAlign: flags.includes('-'),
     plus: flags.includes('+'),
     space: flags.includes(' '),
@@ -125,7 +125,7 @@ function directiveOf(before: string, parts: RegExpExecArray, conversion: string)
     width: Number(parts[2]),
     precision: parts[3] === undefined ? -1 : Number(parts[3].slice(1)),
     conversion,
-    fault: directiveError(flags, conversion),
+    errorMessage: directiveError(flags, conversion),
   };
 }
 
@@ -164,19 +164,19 @@ function formatChar(directive: Directive, value: LuaValue, position: number): st
 }
 
 /** As in lstrlib.c, `%s` without a precision inserts strings of this length or more unchanged, with no padding. */
-const LONG_TEXT = 100;
+const MIN_VERBATIM_LENGTH = 100;
 
 function formatText(directive: Directive, value: LuaValue, position: number): string {
   const text = checkString(position, value);
   if (directive.precision < 0) {
-    if (text.length >= LONG_TEXT) return text;
+    if (text.length >= MIN_VERBATIM_LENGTH) return text;
     return pad(directive, untilNul(text));
   }
   return pad(directive, untilNul(text).slice(0, directive.precision));
 }
 
 /** The escapes for `%q`, by character code. */
-const QUOTED: ReadonlyMap<number, string> = new Map([
+const QUOTE_ESCAPES: ReadonlyMap<number, string> = new Map([
   [34, '\\"'],
   [92, '\\\\'],
   [10, '\\\n'],
@@ -191,7 +191,7 @@ function escapeText(text: string): string {
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
     if (code > 13 && code !== 34 && code !== 92) continue;
-    const quoted = QUOTED.get(code);
+    const quoted = QUOTE_ESCAPES.get(code);
     if (quoted === undefined) continue;
     escaped += text.slice(copied, i) + quoted;
     copied = i + 1;
@@ -201,11 +201,11 @@ function escapeText(text: string): string {
 
 function formatSigned(directive: Directive, value: LuaValue, position: number): string {
   const integer = truncate(typeof value === 'number' ? value : checkNumber(position, value));
-  const digits = Number.isSafeInteger(integer) ? String(Math.abs(integer)) : magnitude(integer);
+  const digits = Number.isSafeInteger(integer) ? String(Math.abs(integer)) : formatMagnitude(integer);
   return padNumber(directive, signOf(directive, integer < 0), withPrecision(directive, digits));
 }
 
-function magnitude(integer: number): string {
+function formatMagnitude(integer: number): string {
   return BigInt(Math.abs(integer)).toString();
 }
 
@@ -261,18 +261,18 @@ function formatFloat(directive: Directive, value: LuaValue, position: number): s
     const sign = signOf(directive, number === -Infinity || name === 'nan');
     return pad(directive, isUpper ? (sign + name).toUpperCase() : sign + name);
   }
-  const text = floatText(directive, Math.abs(number));
+  const text = formatFloatDigits(directive, Math.abs(number));
   const sign = signOf(directive, number < 0 || Object.is(number, -0));
   const digits = isUpper ? text.toUpperCase() : text;
   if (!directive.zero || directive.leftAlign) return pad(directive, sign + digits);
   return sign + digits.padStart(directive.width - sign.length, '0');
 }
 
-function floatText(directive: Directive, size: number): string {
+function formatFloatDigits(directive: Directive, size: number): string {
   const precision = directive.precision < 0 ? DEFAULT_PRECISION : directive.precision;
   const kind = directive.conversion.toLowerCase();
   if (kind === 'g')
-    return directive.alternate ? generalFormat(size, Math.max(1, precision), true) : formatG(size, precision);
-  const text = kind === 'f' ? fixedFormat(size, precision) : exponentialFormat(size, precision);
+    return directive.alternate ? formatGeneral(size, Math.max(1, precision), true) : formatG(size, precision);
+  const text = kind === 'f' ? formatFixed(size, precision) : formatExponential(size, precision);
   return directive.alternate && precision === 0 ? text.replace(/^\d+/, '$&.') : text;
 }

@@ -7,7 +7,7 @@ import type { LuaHost } from '../../runtime/builtin.ts';
 import { type LuaFunction, type LuaResult, type LuaValue, NONE } from '../../value/value.ts';
 import type { PatternCache } from '../pattern/pattern-cache.ts';
 
-const SPECIALS = /[\^$*+?.([%-]/;
+const SPECIAL_CHARACTERS = /[\^$*+?.([%-]/;
 const CARET = 94;
 
 type Builtin = (...args: LuaValue[]) => LuaResult;
@@ -18,7 +18,7 @@ export function makeFind(host: LuaHost, cache: PatternCache): Builtin {
     const subject = typeof s === 'string' ? s : checkString(1, s, arguments.length);
     const text = typeof p === 'string' ? p : checkString(2, p, arguments.length);
     const from = init === undefined ? 0 : startPosition(init, subject.length);
-    if (subject.length > MAX_FREE_LENGTH) host.charge(subject.length >> 4);
+    if (subject.length > MAX_UNCHARGED_LENGTH) host.charge(subject.length >> 4);
     if ((plain !== undefined && plain !== false) || !hasSpecials(text)) {
       const at = subject.indexOf(text, from);
       return at < 0 ? undefined : [at + 1, at + text.length];
@@ -38,7 +38,7 @@ export function makeMatch(host: LuaHost, cache: PatternCache): Builtin {
     const subject = typeof s === 'string' ? s : checkString(1, s, arguments.length);
     const text = typeof p === 'string' ? p : checkString(2, p, arguments.length);
     const from = init === undefined ? 0 : startPosition(init, subject.length);
-    if (subject.length > MAX_FREE_LENGTH) host.charge(subject.length >> 4);
+    if (subject.length > MAX_UNCHARGED_LENGTH) host.charge(subject.length >> 4);
     const isAnchored = text.charCodeAt(0) === CARET;
     const pattern = cache.get(text, isAnchored);
     const isFound = isAnchored ? pattern.matchAt(subject, from) : pattern.search(subject, from);
@@ -66,7 +66,7 @@ export function makeGmatch(host: LuaHost, cache: PatternCache): Builtin {
 }
 
 /** Searching a string up to this length costs no fuel (the VM's budget of work). */
-const MAX_FREE_LENGTH = 64;
+const MAX_UNCHARGED_LENGTH = 64;
 
 /** Converts the `init` argument to a 0-based position, clamped to the subject. */
 function startPosition(init: LuaValue, length: number): number {
@@ -77,7 +77,7 @@ function startPosition(init: LuaValue, length: number): number {
 
 /** Whether a pattern contains special characters. Like C's `strpbrk`, this stops at the first NUL. */
 function hasSpecials(text: string): boolean {
-  const special = text.search(SPECIALS);
+  const special = text.search(SPECIAL_CHARACTERS);
   if (special < 0) return false;
   const nul = text.indexOf('\0');
   return nul < 0 || special < nul;

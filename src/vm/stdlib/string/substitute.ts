@@ -14,7 +14,7 @@ import type { PatternCache } from '../pattern/pattern-cache.ts';
 
 /** `gsub(s, pattern, replacement, max)` */
 export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
-  const templates = new Templates();
+  const templates = new TemplateCache();
   return {
     plain(...args) {
       const replaced = replacePlain(host, args);
@@ -23,10 +23,10 @@ export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
       const replacement = args[2];
       if (run.replaceByText(replacement, templates)) return run.results();
       while (run.advance()) {
-        run.put(
+        run.appendReplacement(
           typeof replacement === 'function'
             ? first(host.call(replacement, ...run.captures()))
-            : host.index(replacement, run.key()),
+            : host.index(replacement, run.lookupKey()),
         );
       }
       return run.results();
@@ -36,10 +36,10 @@ export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
       const replacement = args[2];
       if (run.replaceByText(replacement, templates)) return run.results();
       while (run.advance()) {
-        run.put(
+        run.appendReplacement(
           typeof replacement === 'function'
             ? first(yield* host.callGenerator(replacement, ...run.captures()))
-            : yield* indexGenerator(host, replacement, run.key()),
+            : yield* indexGenerator(host, replacement, run.lookupKey()),
         );
       }
       return run.results();
@@ -48,8 +48,8 @@ export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
 }
 
 /** Longer subjects go through `Substitution`, which charges fuel for them. */
-const SHORT_SUBJECT = 256;
-const SPECIALS = /[\^$*+?.()[\]%\0-]/;
+const MAX_FAST_PATH_LENGTH = 256;
+const SPECIAL_CHARACTERS = /[\^$*+?.()[\]%\0-]/;
 
 /**
  * Fast path for replacing a literal string with a literal string, with no limit. Returns undefined in all other cases.
@@ -58,8 +58,8 @@ function replacePlain(host: LuaHost, args: readonly LuaValue[]): readonly LuaVal
   const [subject, pattern, replacement] = args;
   if (typeof subject !== 'string' || typeof pattern !== 'string' || typeof replacement !== 'string')
     return undefined;
-  if (args[3] !== undefined || pattern === '' || subject.length > SHORT_SUBJECT) return undefined;
-  if (replacement.includes('%') || SPECIALS.test(pattern)) return undefined;
+  if (args[3] !== undefined || pattern === '' || subject.length > MAX_FAST_PATH_LENGTH) return undefined;
+  if (replacement.includes('%') || SPECIAL_CHARACTERS.test(pattern)) return undefined;
   let count = 0;
   let out = '';
   let copied = 0;
@@ -89,12 +89,12 @@ class Substitution {
   readonly #subject: string;
   readonly #pattern: Pattern;
   readonly #isAnchored: boolean;
-  readonly #max: number;
+  readonly #maxReplacements: number;
   #count = 0;
   /** The subject has been copied or replaced up to this position. */
-  #copied = 0;
+  #copiedUpTo = 0;
   /** Where the next search starts. Past the end of the subject once there is nothing left to search. */
-  #from = 0;
+  #searchFrom = 0;
   #start = 0;
   #end = 0;
   #out = '';
@@ -109,7 +109,7 @@ class Substitution {
     this.#host = host;
     this.#subject = checkString(1, args[0], args.length);
     const text = checkString(2, args[1], args.length);
-    this.#max = args[3] === undefined ? this.#subject.length + 1 : checkInteger(4, args[3]) | 0;
+    this.#maxReplacements = args[3] === undefined ? this.#subject.length + 1 : checkInteger(4, args[3]) | 0;
     const kind = args[2];
     if (
       typeof kind !== 'string' &&
@@ -125,15 +125,15 @@ class Substitution {
 
   /** Finds the next match. */
   advance(): boolean {
-    if (this.#count >= this.#max || this.#from > this.#subject.length) return false;
+    if (this.#count >= this.#maxReplacements || this.#searchFrom > this.#subject.length) return false;
     const isFound = this.#isAnchored
       ? this.#count === 0 && this.#pattern.matchAt(this.#subject, 0)
-      : this.#pattern.search(this.#subject, this.#from);
+      : this.#pattern.search(this.#subject, this.#searchFrom);
     if (!isFound) return false;
     this.#count++;
     this.#start = this.#pattern.start;
     this.#end = this.#pattern.end;
-    this.#from = this.#end > this.#start ? this.#end : this.#end + 1;
+    this.#searchFrom = this.#end > this.#start ? this.#end : this.#end + 1;
     return true;
   }
 
@@ -143,27 +143,27 @@ class Substitution {
   }
 
   /** Returns the key to look up for the current match, when the replacement is a table. */
-  key(): LuaValue {
+  lookupKey(): LuaValue {
     return this.#pattern.capture(0);
   }
 
   /** Appends the text before the match, then the replacement. If the replacement is nil or false, the match is kept. */
-  put(replacement: LuaValue): void {
+  appendReplacement(replacement: LuaValue): void {
     if (typeof replacement === 'string') this.#write(replacement);
     else if (typeof replacement === 'number') this.#write(numberToString(replacement));
     else if (isTruthy(replacement)) raise(`invalid replacement value (a ${typeName(replacement)})`);
   }
 
   /** Performs the whole `gsub` if the replacement is a string or number. Otherwise returns false. */
-  replaceByText(replacement: LuaValue, templates: Templates): boolean {
+  replaceByText(replacement: LuaValue, templates: TemplateCache): boolean {
     if (typeof replacement !== 'string' && typeof replacement !== 'number') return false;
     const text = typeof replacement === 'string' ? replacement : numberToString(replacement);
     if (!text.includes('%')) while (this.advance()) this.#write(text);
     else {
-      const pieces = templates.piecesOf(text);
+      const pieces = templates.fragmentsOf(text);
       const regexp = this.#isAnchored ? undefined : this.#pattern.regExpForAll(this.#subject, pieces);
       if (regexp !== undefined) this.#replaceMatches(regexp, pieces);
-      else while (this.advance()) this.#write(this.#fill(pieces));
+      else while (this.advance()) this.#write(this.#expandTemplate(pieces));
     }
     return true;
   }
@@ -174,7 +174,7 @@ class Substitution {
    */
   #replaceMatches(regexp: RegExp, pieces: readonly (string | number)[]): void {
     let tried = 0;
-    for (regexp.lastIndex = 0; this.#count < this.#max; this.#count++) {
+    for (regexp.lastIndex = 0; this.#count < this.#maxReplacements; this.#count++) {
       const found = regexp.exec(this.#subject);
       tried += (found?.index ?? this.#subject.length) - this.#end + 1;
       if (found === null) break;
@@ -190,14 +190,14 @@ class Substitution {
 
   results(): readonly LuaValue[] {
     this.#host.charge(this.#chunkMatches * MATCH_FUEL);
-    const length = this.#out.length + this.#chunk.length + this.#subject.length - this.#copied;
+    const length = this.#out.length + this.#chunk.length + this.#subject.length - this.#copiedUpTo;
     checkHeapRoom(length);
-    return [this.#host.joined(this.#out + this.#chunk + this.#subject.slice(this.#copied)), this.#count];
+    return [this.#host.joined(this.#out + this.#chunk + this.#subject.slice(this.#copiedUpTo)), this.#count];
   }
 
   #write(text: string): void {
-    this.#chunk += this.#subject.slice(this.#copied, this.#start) + text;
-    this.#copied = this.#end;
+    this.#chunk += this.#subject.slice(this.#copiedUpTo, this.#start) + text;
+    this.#copiedUpTo = this.#end;
     if (++this.#chunkMatches >= CHUNK_MATCHES || this.#chunk.length > CHUNK_BYTES) this.#endChunk();
   }
 
@@ -208,11 +208,11 @@ class Substitution {
     this.#chunkMatches = 0;
   }
 
-  #fill(pieces: readonly (string | number)[]): string {
+  #expandTemplate(pieces: readonly (string | number)[]): string {
     let text = '';
     for (const piece of pieces) {
       if (typeof piece === 'string') text += piece;
-      else if (piece === 0) text += this.#pattern.whole();
+      else if (piece === 0) text += this.#pattern.matchedText();
       else text += textOf(this.#pattern.capture(piece - 1));
     }
     return text;
@@ -220,16 +220,16 @@ class Substitution {
 }
 
 /** Caches the last parsed replacement string, because loops often reuse it. */
-class Templates {
+class TemplateCache {
   #text = '';
-  #pieces: readonly (string | number)[] = [];
+  #fragments: readonly (string | number)[] = [];
 
-  piecesOf(text: string): readonly (string | number)[] {
+  fragmentsOf(text: string): readonly (string | number)[] {
     if (text !== this.#text) {
-      this.#pieces = parseTemplate(text);
+      this.#fragments = parseTemplate(text);
       this.#text = text;
     }
-    return this.#pieces;
+    return this.#fragments;
   }
 }
 

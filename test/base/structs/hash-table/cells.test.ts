@@ -3,7 +3,7 @@ import {
   insertEntry,
   probe,
   removeEntry,
-  rename,
+  renumberEntry,
   slotsFor,
 } from '../../../../src/base/structs/hash-table/cells.ts';
 
@@ -56,7 +56,7 @@ describe('the open-addressing hash index', () => {
 
   it('can point an existing entry to another slot', () => {
     const { cells } = cellsOf([5, 13]);
-    rename(cells, 1, 13, 4);
+    renumberEntry(cells, 1, 13, 4);
     expect(probe(cells, [5, 0, 0, 0, 13], 13, 13)).toBe(4);
   });
 });

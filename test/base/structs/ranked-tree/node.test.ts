@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import {
   childFor,
+  emptyDoubleArray,
   insertInto,
   lowerBound,
-  noScores,
   RankedNode,
   rebalance,
   removeFrom,
@@ -52,7 +52,7 @@ describe('RankedNode', () => {
       removeFrom(array, at);
       expect(array).toEqual([1, 2, 3, 4, 5]);
     }
-    expect(noScores()).toEqual([]);
+    expect(emptyDoubleArray()).toEqual([]);
   });
 
   it('splits a leaf in two and updates the sibling links', () => {
@@ -71,7 +71,7 @@ describe('RankedNode', () => {
     expect(parent.counts).toEqual([45, 64]);
     verifyTree(parent, 1, 109);
     const [first] = leaves as [RankedNode];
-    first.scores = noScores();
+    first.scores = emptyDoubleArray();
     first.members = [];
     parent.counts[0] = 0;
     rebalance(parent, 0, 1);

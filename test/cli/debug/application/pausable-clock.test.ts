@@ -3,13 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { steadyClockModule } from '../../../../src/cli/debug/application/pausable-clock.ts';
+import { generatePausableClockModule } from '../../../../src/cli/debug/application/pausable-clock.ts';
 
 /**
  * Runs a program with the clock installed, and returns its output. The program is frozen while the file `held` exists.
  */
 function run(program: string, held = ''): unknown {
-  const source = `${steadyClockModule(held)}${program}`;
+  const source = `${generatePausableClockModule(held)}${program}`;
   return JSON.parse(execFileSync(process.execPath, ['-e', source], { encoding: 'utf8' }));
 }
 

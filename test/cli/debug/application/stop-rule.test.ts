@@ -10,11 +10,11 @@ function sourceIn(file: string | undefined, text = 'return 1'): CallSource {
   return {
     text: bytes(text),
     origins: [{ file: file ?? 'script-1', line: 1 }],
-    included: new Set(file === undefined ? [] : [file]),
-    missing: [],
+    includedFiles: new Set(file === undefined ? [] : [file]),
+    includeErrors: [],
     label: '',
     names: file === undefined ? [] : ['LIMIT'],
-    isForeign: file === undefined,
+    isOutsideProject: file === undefined,
   };
 }
 

@@ -327,7 +327,7 @@ it('answers requests while a script runs, and pauses it on request', async () =>
   expect(sent.at(-1)).toMatchObject({ event: 'stopped', body: { reason: 'breakpoint' } });
   await sendRequest('setBreakpoints', { source: { path }, breakpoints: [] });
   await begin('continue');
-  adapter.announce({ seq: 1, type: 'request', command: 'pause' });
+  adapter.interruptIfNeeded({ seq: 1, type: 'request', command: 'pause' });
   await begin('pause');
   await adapter.whenStopped;
   expect(sent.at(-1)).toMatchObject({ event: 'stopped', body: { reason: 'pause' } });

@@ -30,7 +30,7 @@ async function type(commands: readonly string[], stock = 5): Promise<string[]> {
   const view = new View(await readExpanded('buy.lua', async () => bytes(SCRIPT)), output);
   const script = { source: bytes(SCRIPT), keys: [bytes('stock')], args: [bytes('2')] };
   const input = new PassThrough();
-  const debugged = openDebugger(engine, script, (text) => view.printed(text));
+  const debugged = openDebugger(engine, script, (text) => view.printScriptOutput(text));
   debugged.move('into', 'forward');
   const session = new PromptSession(debugged, view);
   const ended = session.run(
@@ -185,7 +185,7 @@ it('lists a line that only interpolates a script fragment', async () => {
   const engine = new Engine({ clock: 'manual' });
   let shown = '';
   const view = new View(whole, { write: (text: Buffer) => (shown += text.toString()) });
-  view.source(
+  view.printSource(
     openDebugger(engine, { source: whole.text, keys: [], args: [] }, () => {}),
     { file, line: 2 },
     1,
@@ -203,7 +203,7 @@ it('lists a source line once, even if a blank line maps to the same line number'
     { ...read, origins: [place, place] },
     { write: (text: Buffer) => (shown += text.toString()) },
   );
-  view.source(
+  view.printSource(
     openDebugger(engine, { source: read.text, keys: [], args: [] }, () => {}),
     place,
     1,

@@ -8,7 +8,7 @@ const A = nodeAddress('127.0.0.1', 1);
 const B = nodeAddress('127.0.0.1', 2);
 
 /** No-op callbacks that these tests never trigger. */
-const IDLE = { migrations: { note: () => {} }, takeOver: () => {}, takeSlots: () => {} };
+const IDLE = { migrations: { addToHistory: () => {} }, takeOver: () => {}, takeSlots: () => {} };
 
 /** Creates two nodes. `received` lists the message types that B has received. */
 function pair() {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { commandTable } from '../../../../src/embedded/commands/table.ts';
 import type { Command } from '../../../../src/embedded/core/command/command.ts';
 import { CommandTable } from '../../../../src/embedded/core/command/command-table.ts';
-import { command, container } from '../../../../src/embedded/core/run/handler.ts';
+import { command, containerCommand } from '../../../../src/embedded/core/run/handler.ts';
 
 const row = {
   summary: '',
@@ -61,7 +61,9 @@ describe('CommandTable', () => {
 
   it('looks up commands case-insensitively, and names subcommands container|subcommand', () => {
     const get = command({ ...row, name: 'get', arity: 3 }, () => 1);
-    const table = CommandTable.of([container({ ...row, name: 'config', arity: -2, subcommands: [get] })]);
+    const table = CommandTable.of([
+      containerCommand({ ...row, name: 'config', arity: -2, subcommands: [get] }),
+    ]);
     const found = ['config', 'CONFIG', 'Config', 'Config'].map((name) => table.find(name)?.name);
     expect(found).toEqual(['config', 'config', 'config', 'config']);
     expect(table.find('config')?.subcommandNamed?.get('get')?.fullName).toBe('config|get');

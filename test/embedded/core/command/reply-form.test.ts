@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandTable } from '../../../../src/embedded/commands/table.ts';
 import type { Command } from '../../../../src/embedded/core/command/command.ts';
-import { type ReplyForm, readReply } from '../../../../src/embedded/core/command/reply-form.ts';
+import { parseReplyNotation, type ReplyShape } from '../../../../src/embedded/core/command/reply-form.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { SEED } from '../../../support/seed.ts';
@@ -11,7 +11,7 @@ import { parseFrame, type RespNode } from '../../../support/wire/resp-frame.ts';
 import { requestsOf, type Vocabulary } from '../../fuzz/row-grammar.ts';
 
 /** Whether a RESP3 reply matches a declared reply type. */
-function matchesType(form: ReplyForm, node: RespNode): boolean {
+function matchesType(form: ReplyShape, node: RespNode): boolean {
   const type = node.head.charAt(0);
   const items = node.kind === 'aggregate' ? node.items : [];
   switch (form.kind) {
@@ -23,20 +23,20 @@ function matchesType(form: ReplyForm, node: RespNode): boolean {
     case 'decimal':
       return type === '$';
     case 'status':
-      return type === '+' && form.words.includes(node.head.slice(1));
+      return type === '+' && form.statuses.includes(node.head.slice(1));
     case 'map':
       return type === '%' && items.every(({ kind }) => kind === 'bulk');
     case 'tuple':
       return (
-        items.length === form.forms.length &&
-        items.every((item, i) => matchesType(form.forms[i] as ReplyForm, item))
+        items.length === form.shapes.length &&
+        items.every((item, i) => matchesType(form.shapes[i] as ReplyShape, item))
       );
     case 'choice':
-      return form.forms.some((each) => matchesType(each, node));
+      return form.shapes.some((each) => matchesType(each, node));
     case 'list':
       return (type === '*' || type === '~') && items.every((item) => matchesType(form.element, item));
     case 'optional':
-      return type === '_' || matchesType(form.form, node);
+      return type === '_' || matchesType(form.shape, node);
     case 'other':
       return true;
   }
@@ -108,7 +108,7 @@ function keysFor({ group }: Command): readonly string[] {
 it.each(COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?'))(
   `$fullName replies with its declared type (seed ${SEED})`,
   (command) => {
-    const cases = readReply(command.reply as string);
+    const cases = parseReplyNotation(command.reply as string);
     const wrong: string[] = [];
     let answered = 0;
     for (const argv of sampleRequests(command, keysFor(command))) {
@@ -116,7 +116,7 @@ it.each(COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?'
       if (reply.startsWith('-')) continue;
       answered++;
       const node = parseFrame(reply);
-      if (!cases.some(({ form }) => matchesType(form, node)))
+      if (!cases.some(({ shape }) => matchesType(shape, node)))
         wrong.push(`${argv.join(' ')}: ${JSON.stringify(reply)}`);
     }
     expect(wrong).toEqual([]);
@@ -126,7 +126,7 @@ it.each(COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?'
 
 it(`declares every command that can reply nil to a script as nullable (seed ${SEED})`, () => {
   const isNullable = ({ reply = 'other' }: Command): boolean =>
-    readReply(reply).some(({ form }) => form.kind === 'optional');
+    parseReplyNotation(reply).some(({ shape }) => shape.kind === 'optional');
   const repliesNil = (command: Command): boolean => {
     const connection = connect();
     // Sample the missing key separately, because a sample of all keys may not include it.

@@ -5,13 +5,13 @@ import { INVALID_CURSOR, SYNTAX } from '../../../../src/base/error-reply.ts';
 import { behaviourOf, REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
 import {
   cursorArg,
+  parseScanOptions,
   type ScanTarget,
-  scanOptions,
   scanReply,
 } from '../../../../src/embedded/core/command/scan.ts';
 
 function optionsOf(text: string, scanned: ScanTarget = 'keys') {
-  return scanOptions(REDIS_7_0, text.split(' ').map(bytes), scanned);
+  return parseScanOptions(REDIS_7_0, text.split(' ').map(bytes), scanned);
 }
 
 function thrownBy(work: () => unknown): unknown {
@@ -68,9 +68,14 @@ describe('SCAN options', () => {
       type: undefined,
       omitsValues: false,
     });
-    const { count, accepts, type } = optionsOf('SCAN 0 match a* COUNT 7 Type LIST');
-    expect([count, accepts?.(bytes('ab')), accepts?.(bytes('ba')), type]).toEqual([7, true, false, 'LIST']);
-    expect(optionsOf('SCAN 0 MATCH *').accepts).toBeUndefined();
+    const { count, matchesPattern, type } = optionsOf('SCAN 0 match a* COUNT 7 Type LIST');
+    expect([count, matchesPattern?.(bytes('ab')), matchesPattern?.(bytes('ba')), type]).toEqual([
+      7,
+      true,
+      false,
+      'LIST',
+    ]);
+    expect(optionsOf('SCAN 0 MATCH *').matchesPattern).toBeUndefined();
   });
 
   it.each(['COUNT', 'COUNT 0', 'COUNT -1', 'MATCH', 'TYPE set', 'FOO', 'FOO 1', 'COUNT 1 MATCH'])(

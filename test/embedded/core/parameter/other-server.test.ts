@@ -7,7 +7,7 @@ import {
   isIgnored,
   type Parameter,
   parameterNames,
-  readParameter,
+  parseParameterValue,
 } from '../../../../src/embedded/core/parameter/parameter.ts';
 
 const find = (name: string): Parameter => {
@@ -15,7 +15,8 @@ const find = (name: string): Parameter => {
   if (parameter === undefined) throw new Error(`no setting is called ${name}`);
   return parameter;
 };
-const read = (name: string, text: string) => readParameter(new Config(), find(name), { text, atStart: true });
+const read = (name: string, text: string) =>
+  parseParameterValue(new Config(), find(name), { text, atStart: true });
 const foreign = settingNames().slice(parameterNames().length);
 
 describe('settings from other server versions', () => {

@@ -6,7 +6,7 @@ import {
   formatParameter,
   type Parameter,
   parameterNames,
-  readParameter,
+  parseParameterValue,
 } from '../../../../src/embedded/core/parameter/parameter.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 
@@ -16,7 +16,7 @@ const find = (name: string): Parameter => {
   return parameter;
 };
 const read = (name: string, text: string, atStart = false) =>
-  readParameter(new Config(), find(name), { text, atStart });
+  parseParameterValue(new Config(), find(name), { text, atStart });
 
 describe('configuration parameters', () => {
   it('accept their default values, at startup and at runtime', () => {
@@ -24,7 +24,7 @@ describe('configuration parameters', () => {
     for (const name of parameterNames())
       for (const atStart of [false, true]) {
         const text = formatParameter(config, find(name));
-        expect(readParameter(config, find(name), { text, atStart }), name).toHaveProperty('value');
+        expect(parseParameterValue(config, find(name), { text, atStart }), name).toHaveProperty('value');
       }
   });
 

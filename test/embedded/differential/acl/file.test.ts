@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { serverFiles } from '../../../../src/cli/serve/server-files.ts';
+import { createServerFiles } from '../../../../src/cli/serve/server-files.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { COMPARED } from '../../../support/redis/compared-server.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
@@ -43,7 +43,7 @@ it.runIf(oracleAvailable)(
     writeFileSync(path, '');
     const oracle = await requireOracle(['--aclfile', path]);
     const engine = new Engine({ compat: COMPARED });
-    engine.core.files = serverFiles(engine.core, { configuration: undefined, users: path });
+    engine.core.files = createServerFiles(engine.core, { configuration: undefined, users: path });
     const ours = await engine.listen();
     const clients = [
       await RawConnection.connect(oracle.port),

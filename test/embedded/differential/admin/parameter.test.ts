@@ -82,5 +82,5 @@ function namesIn(raw: string): readonly string[] {
 function takesAnyText(name: string): boolean {
   const parameter = findSetting(name);
   const isText = parameter?.rule.kind === 'text' || parameter?.rule.kind === 'addresses';
-  return isText && parameter.change !== 'immutable' && !parameter.isProtected;
+  return isText && parameter.mutability !== 'immutable' && !parameter.isProtected;
 }

@@ -1,6 +1,6 @@
 /** Compares DUMP and RESTORE with redis-server: options, errors, and the resulting key. */
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
-import { sealPayload } from '../../../../src/embedded/rdb/dump-payload.ts';
+import { appendPayloadFooter } from '../../../../src/embedded/rdb/dump-payload.ts';
 import {
   differential,
   exact,
@@ -11,7 +11,7 @@ import {
 
 /** Builds a payload with a valid checksum around arbitrary content. */
 function withChecksum(...content: number[]): ByteString {
-  return sealPayload(Buffer.from(content));
+  return appendPayloadFooter(Buffer.from(content));
 }
 
 const TEXT = withChecksum(0, 2, 104, 105);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { sealPayload } from '../../../../src/embedded/rdb/dump-payload.ts';
+import { appendPayloadFooter } from '../../../../src/embedded/rdb/dump-payload.ts';
 import { writeLibraries } from '../../../../src/embedded/rdb/file/function-payload.ts';
 import { differential, exact, OurConnection } from '../../../support/commands/differential.ts';
 import { COMPARED } from '../../../support/redis/compared-server.ts';
@@ -11,7 +11,7 @@ import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { oracleClient } from '../../../support/redis/oracle-client.ts';
 import { library, withoutLibraries } from '../../../support/script/function-row.ts';
 
-const withChecksum = (...content: number[]) => sealPayload(Buffer.from(content));
+const withChecksum = (...content: number[]) => appendPayloadFooter(Buffer.from(content));
 const source = (name: string, fn: string, padding = '') =>
   `#!lua name=${name}\nredis.register_function('${fn}', function() return '${fn}' end)${padding}`;
 const payload = (...sources: readonly string[]) => writeLibraries(sources.map(bytes));

@@ -6,7 +6,7 @@ import { ErrorReply } from '../../../../src/base/reply.ts';
 import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { Expression } from '../../../../src/embedded/scripting/debugger/expression.ts';
-import type { Direction, Move } from '../../../../src/embedded/scripting/debugger/navigator.ts';
+import type { Direction, StepKind } from '../../../../src/embedded/scripting/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../../src/embedded/scripting/debugger/script-debugger.ts';
 
 const SCRIPT = `local function add(key, n)
@@ -36,7 +36,11 @@ function debug(source: string, functionName?: string): ScriptDebugger {
   return debugged;
 }
 
-const line = (script: ScriptDebugger, move: Move, direction: Direction = 'forward'): number | undefined => {
+const line = (
+  script: ScriptDebugger,
+  move: StepKind,
+  direction: Direction = 'forward',
+): number | undefined => {
   script.move(move, direction);
   return script.line;
 };
@@ -48,7 +52,7 @@ describe('stepping through a script', () => {
     const script = debug(SCRIPT);
     expect(['into', 'into', 'into'].map(() => line(script, 'into'))).toEqual([5, 6, 7]);
     expect(line(script, 'into')).toBe(2);
-    expect(script.functions).toEqual([
+    expect(script.stackFrames).toEqual([
       { name: 'add', line: 2 },
       { name: undefined, line: 7 },
     ]);
@@ -90,20 +94,20 @@ describe('stepping through a script', () => {
 
   it('stops at conditional breakpoints in both directions', () => {
     const script = debug(SCRIPT);
-    expect([3, 4, 11].map((each) => script.codeLineFrom(each))).toEqual([3, 4, undefined]);
+    expect([3, 4, 11].map((each) => script.nextCodeLine(each))).toEqual([3, 4, undefined]);
     script.navigator.breakpoints.set(3, new Expression('sum > 11'));
     expect(script.move('on', 'forward')).toEqual({ kind: 'breakpoint', text: 'breakpoint, sum > 11' });
-    expect(script.look('sum')).toMatchObject({ text: '13' });
+    expect(script.inspect('sum')).toMatchObject({ text: '13' });
     expect(script.move('on', 'forward')).toEqual({ kind: 'breakpoint', text: 'breakpoint, sum > 11' });
-    expect(script.look('sum')).toMatchObject({ text: '16' });
+    expect(script.inspect('sum')).toMatchObject({ text: '16' });
     script.move('on', 'back');
-    expect(script.look('sum')).toMatchObject({ text: '13' });
+    expect(script.inspect('sum')).toMatchObject({ text: '13' });
   });
 
   it('stops when a watched variable changes or a watched key is written', () => {
     const script = debug(SCRIPT);
     script.goTo(3);
-    script.navigator.watches.add('last', script.navigator.functionAt(0));
+    script.navigator.watches.add('last', script.navigator.frameIdAt(0));
     expect([1, 2, 3].map(() => script.move('on', 'forward'))).toEqual([
       { kind: 'watch', text: 'last: 0 -> 11' },
       { kind: 'watch', text: 'last: 11 -> 13' },
@@ -119,7 +123,7 @@ describe('stepping through a script', () => {
   it('doesn\'t mistake a change of a watched variable named "breakpoint" for a breakpoint hit', () => {
     const script = debug('local breakpoint = 1\nlocal other = 0\nbreakpoint = 2\nreturn breakpoint');
     script.goTo(2);
-    script.navigator.watches.add('breakpoint', script.navigator.functionAt(0));
+    script.navigator.watches.add('breakpoint', script.navigator.frameIdAt(0));
     expect(script.move('on', 'forward')).toEqual({ kind: 'watch', text: 'breakpoint: 1 -> 2' });
   });
 
@@ -179,9 +183,11 @@ describe('expressions and commands typed in the debugger', () => {
     const script = debug(SCRIPT);
     script.move('into', 'forward');
     script.goTo(5);
-    expect(script.look('key .. n .. last')).toMatchObject({ text: '"n10"' });
-    expect(script.look('nothing')).toMatchObject({ error: /nonexistent global variable 'nothing'/ });
-    expect(script.look("redis.call('SET', 'n', 1)")).toMatchObject({ error: /not allowed to call commands/ });
+    expect(script.inspect('key .. n .. last')).toMatchObject({ text: '"n10"' });
+    expect(script.inspect('nothing')).toMatchObject({ error: /nonexistent global variable 'nothing'/ });
+    expect(script.inspect("redis.call('SET', 'n', 1)")).toMatchObject({
+      error: /not allowed to call commands/,
+    });
     expect(script.execute('n = 100')).toMatchObject({ text: 'nil' });
     script.move('on', 'forward');
     expect(script.reply).toBe(10 + 100 + 2 + 3);
@@ -217,7 +223,7 @@ redis.register_function{function_name='look', flags={'no-writes'}, callback=func
     script.move('on', 'forward');
     expect(script.reply).toBe(5);
     script.goTo(1);
-    expect(script.look('calls')).toMatchObject({ text: '0' });
+    expect(script.inspect('calls')).toMatchObject({ text: '0' });
   });
 
   it("enforces the function's flags", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OriginalData } from '../../../../src/embedded/engine/debug/original-data.ts';
+import { OriginalDataRestorer } from '../../../../src/embedded/engine/debug/original-data.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 
 const WRITES = [
@@ -36,7 +36,7 @@ it.each(WRITES)(
       });
     const before = state();
     const fields = engine.call('SELECT', 0) && engine.call('HPTTL', 'hash', 'FIELDS', 2, 'f', 'g');
-    const data = new OriginalData(engine);
+    const data = new OriginalDataRestorer(engine);
     for (let i = 0; i < 2; i++) {
       engine.call('SELECT', 0);
       engine.eval(script);

@@ -6,7 +6,7 @@ import { encodingOf } from '../../../../src/embedded/keyspace/value/encoding.ts'
 import { ListValue } from '../../../../src/embedded/keyspace/value/list.ts';
 
 const NEWER = behaviourOf('redis-8.0');
-const KEY = { key: bytes('k'), expires: false };
+const KEY = { key: bytes('k'), hasTtl: false };
 
 function encoding(elements: readonly string[], size = -2, compat = NEWER): string {
   const config = Object.assign(new Config(), { 'list-max-listpack-size': size });
@@ -36,8 +36,8 @@ it.each([
 ] as const)(
   'when emulating %s, a string under a %i-byte key (has a TTL: %s) is encoded as embstr up to %i bytes',
   (...row) => {
-    const [server, keyLength, expires, max] = row;
-    const place = { key: bytes('k'.repeat(keyLength)), expires };
+    const [server, keyLength, hasTtl, max] = row;
+    const place = { key: bytes('k'.repeat(keyLength)), hasTtl };
     const terms = { config: new Config(), compat: behaviourOf(server) };
     const encodings = [max, max + 1].map((length) => encodingOf(bytes('x'.repeat(length)), terms, place));
     expect(encodings).toEqual(['embstr', 'raw']);

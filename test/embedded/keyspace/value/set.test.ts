@@ -103,7 +103,7 @@ describe('SetValue', () => {
 
   it('preserves insertion order in the listpack encoding', () => {
     const limits = { ...LIMITS, 'set-max-listpack-entries': 3 };
-    const set = SetValue.sized(1, bytes('b'), limits);
+    const set = SetValue.forExpectedSize(1, bytes('b'), limits);
     for (const name of ['b', '2', 'a', 'b']) set.add(bytes(name), limits);
     expect([set.encoding(), set.members()]).toEqual(['listpack', ['b', '2', 'a']]);
     expect([set.delete(bytes('b')), set.delete(bytes('b')), set.members()]).toEqual([
@@ -122,12 +122,12 @@ describe('SetValue', () => {
   it('converts from intset to listpack if the members fit, and to hashtable otherwise', () => {
     const limits = { ...LIMITS, 'set-max-listpack-entries': 3 };
     const encodingAfter = (...names: string[]): string => {
-      const set = SetValue.sized(1, bytes('1'), limits);
+      const set = SetValue.forExpectedSize(1, bytes('1'), limits);
       for (const name of names) set.add(bytes(name), limits);
       return set.encoding();
     };
     expect(encodingAfter('3', '1', 'x')).toBe('listpack');
     expect(encodingAfter('4', '3', '1', 'x')).toBe('hashtable');
-    expect(SetValue.sized(4, bytes('x'), limits).encoding()).toBe('hashtable');
+    expect(SetValue.forExpectedSize(4, bytes('x'), limits).encoding()).toBe('hashtable');
   });
 });

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { SetValue } from '../../../../src/embedded/keyspace/value/set.ts';
 import {
-  bufferOf,
   expectString,
   integerOf,
   isString,
@@ -12,6 +11,7 @@ import {
   stringEncoding,
   stringLength,
   textOf,
+  toStringBuffer,
 } from '../../../../src/embedded/keyspace/value/string.ts';
 import { StringBuffer } from '../../../../src/embedded/keyspace/value/string-buffer.ts';
 
@@ -30,7 +30,7 @@ describe('a string value', () => {
         expect(stringLength(value)).toBe(text.length);
         expect(sliceOf(value, start, end)).toBe(text.slice(start, end));
         expect(expectString(value)).toBe(value);
-        expect(bufferOf(value).text()).toBe(text);
+        expect(toStringBuffer(value).text()).toBe(text);
       }),
     );
   });
@@ -69,7 +69,7 @@ describe('a string value', () => {
 
   it('bufferOf() returns a value that is already a StringBuffer without copying it', () => {
     const buffer = new StringBuffer(bytes('a'));
-    expect(bufferOf(buffer)).toBe(buffer);
-    expect(bufferOf(undefined).text()).toBe('');
+    expect(toStringBuffer(buffer)).toBe(buffer);
+    expect(toStringBuffer(undefined).text()).toBe('');
   });
 });

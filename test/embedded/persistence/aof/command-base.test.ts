@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import type { EngineOptions } from '../../../../src/embedded/engine/option/engine-option.ts';
-import { CommandForm } from '../../../../src/embedded/persistence/aof/base/command-form.ts';
+import { CommandEncoder } from '../../../../src/embedded/persistence/aof/base/command-form.ts';
 import { DatasetWriter } from '../../../../src/embedded/persistence/snapshot/dataset-writer.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { findOnPath } from '../../../support/installed.ts';
@@ -154,7 +154,7 @@ describe('an AOF base file without an RDB preamble', () => {
     const ours = new OurConnection(engine);
     for (const request of SEED_COMMANDS) ours.call(request);
     const before = ours.call(words('DEBUG DIGEST'));
-    const writer = new DatasetWriter(engine.core, { form: new CommandForm(engine.core) });
+    const writer = new DatasetWriter(engine.core, { form: new CommandEncoder(engine.core) });
     const path = join(dir, 'appendonly.aof');
     for (let piece = writer.next(); piece !== undefined; piece = writer.next()) {
       appendFileSync(path, piece);

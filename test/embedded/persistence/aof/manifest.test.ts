@@ -10,7 +10,11 @@ const increments = [
 
 describe('an AOF manifest', () => {
   it('round-trips through formatting and parsing', () => {
-    const manifest = { base, increments, history: [{ name: 'appendonly.aof.1.base.rdb', sequence: 1 }] };
+    const manifest = {
+      base,
+      incrementalFiles: increments,
+      history: [{ name: 'appendonly.aof.1.base.rdb', sequence: 1 }],
+    };
     expect(parseManifest(formatManifest(manifest))).toEqual(manifest);
   });
 
@@ -20,7 +24,7 @@ describe('an AOF manifest', () => {
     ['a"b.aof.1.base.rdb', 'file "a\\"b.aof.1.base.rdb" seq 1 type b\n'],
     ["o'hara.aof.1.base.rdb", 'file "o\'hara.aof.1.base.rdb" seq 1 type b\n'],
   ])('quotes %j as redis-server does', (name, line) => {
-    const manifest = { base: { name, sequence: 1 }, increments: [], history: [] };
+    const manifest = { base: { name, sequence: 1 }, incrementalFiles: [], history: [] };
     expect(formatManifest(manifest)).toBe(line);
     expect(parseManifest(line)).toEqual(manifest);
   });
@@ -31,7 +35,7 @@ describe('an AOF manifest', () => {
       const text = `file ${name}.2.base.rdb seq 2 type b\nfile ${name}.2.incr.aof seq 2 type i\n`;
       expect(parseManifest(text)).toEqual({
         base: { name: `${name}.2.base.rdb`, sequence: 2 },
-        increments: [{ name: `${name}.2.incr.aof`, sequence: 2 }],
+        incrementalFiles: [{ name: `${name}.2.incr.aof`, sequence: 2 }],
         history: [],
       });
     },
@@ -39,7 +43,7 @@ describe('an AOF manifest', () => {
 
   it('accepts comments, quoted names and unknown attributes', () => {
     const text = '# made by hand\nfile "a b.aof" seq 1 type i startoffset 0\n';
-    expect(parseManifest(text)).toMatchObject({ increments: [{ name: 'a b.aof', sequence: 1 }] });
+    expect(parseManifest(text)).toMatchObject({ incrementalFiles: [{ name: 'a b.aof', sequence: 1 }] });
   });
 
   it.each([

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
-import { AofFileError } from '../../../../src/index.ts';
+import { AofFileError, ManualWorld } from '../../../../src/index.ts';
 import { until } from '../../../support/until.ts';
 
 let dir = '';
@@ -174,12 +174,11 @@ describe('a data directory with an AOF', () => {
   });
 
   it('replays writes to a key that has since expired without reviving it', async () => {
-    const engine = await open({ appendonly: true });
+    // The clock stands still in the past, so the key expires only after the restart.
+    const engine = await open({ appendonly: true, world: new ManualWorld({ nowMs: 1_000_000 }) });
     engine.call('SET', 'n', 1, 'PX', 5);
-    engine.call('INCR', 'n');
-    engine.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);
+    expect(engine.call('INCR', 'n')).toBe(2);
     await engine.close();
-    await new Promise((resolve) => setTimeout(resolve, 10));
     expect((await open()).call('EXISTS', 'n')).toBe(0);
   });
 

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findData } from '../../../../src/cli/data/data-path.ts';
+import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 
@@ -128,7 +128,7 @@ describe.skipIf(!oracleAvailable)(
     );
 
     it('`tidelock dump` shows the snapshot if the AOF is outdated', () =>
-      withDirectory(async (dir) => expect(await findData(dir)).toBe(join(dir, 'dump.rdb'))));
+      withDirectory(async (dir) => expect(await resolveDataPath(dir)).toBe(join(dir, 'dump.rdb'))));
 
     it('never treats the AOF as outdated if tidelock wrote the snapshot', () =>
       withDirectory(async (dir) => {

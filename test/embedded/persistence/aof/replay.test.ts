@@ -48,7 +48,7 @@ it.each([
     [file, false],
   ] as const) {
     const verdict = await checkPath(path, { fixes });
-    expect([verdict?.isWhole, verdict?.lines.at(-1)]).toEqual([false, expect.stringContaining(message)]);
+    expect([verdict?.isIntact, verdict?.lines.at(-1)]).toEqual([false, expect.stringContaining(message)]);
   }
   await using engine = new Engine();
   await expect(fillEngine(engine, { data: dir })).rejects.toThrow(message);
@@ -81,7 +81,7 @@ it('emits a process warning about skipped data if no callback receives the repor
 it('rejects SELECT 20 in an AOF even with skip-unsupported-data, but `tidelock check` accepts it', async () => {
   writeFileSync(file, FIRST + encodeCommands('SELECT 20') + LAST);
   await expect(Engine.open({ dir, ...SKIP })).rejects.toThrow('Increase the databases setting');
-  expect((await checkPath(dir, { fixes: false }))?.isWhole).toBe(true);
+  expect((await checkPath(dir, { fixes: false }))?.isIntact).toBe(true);
 });
 
 it('opens an AOF in which tidelock 0.1 set the last bit of a 512 MiB bitmap, and reports that write as dropped', async () => {

@@ -32,14 +32,14 @@ it('an engine that takes over a data directory fsyncs the old AOF file before ad
   let syncedBeforeManifest: readonly string[] | undefined;
   const disk: Disk = {
     ...realDisk,
-    grow(path, size) {
-      const file = realDisk.grow(path, size).now();
+    openForAppend(path, size) {
+      const file = realDisk.openForAppend(path, size).runSync();
       const sync = file.sync.bind(file);
       file.sync = () => {
         synced.push(basename(path));
         return sync();
       };
-      return { now: () => file, later: async () => file };
+      return { runSync: () => file, runAsync: async () => file };
     },
     rename(from, to) {
       if (basename(to) === MANIFEST) syncedBeforeManifest ??= [...synced];
@@ -52,7 +52,7 @@ it('an engine that takes over a data directory fsyncs the old AOF file before ad
     directory,
     disk,
     log() {},
-    onRefusal() {},
+    onWriteErrorChange() {},
     isSaving: never,
     isEvicted: never,
   });
@@ -68,7 +68,7 @@ it('truncating a damaged AOF file also removes its recorded length from the mani
     [FIRST]: damaged,
     [SECOND]: '',
   });
-  const directory = AofDirectory.in(dir);
+  const directory = AofDirectory.findIn(dir);
   for (const broken of await checkAof(await directory.files()))
     await repairAof(directory, broken, { disk: realDisk, name: '00' });
   expect(readFileSync(directory.manifestPath, 'utf8')).toBe(`file ${FIRST} seq 1 type i\n`);

@@ -8,9 +8,12 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { DatasetLoader, UnfitContent } from '../../../../src/embedded/persistence/load/dataset-loader.ts';
+import {
+  DatasetLoader,
+  UnloadableContentError,
+} from '../../../../src/embedded/persistence/load/dataset-loader.ts';
 import { RdbParser } from '../../../../src/embedded/rdb/file/file-parser.ts';
-import { RdbDamage } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { SEED } from '../../../support/seed.ts';
 import { everyValue } from '../value/every-value.ts';
@@ -102,7 +105,7 @@ function load(file: Buffer, pieceSize: number): boolean {
     parser.end();
     loader.finish();
   } catch (error) {
-    if (error instanceof RdbDamage || error instanceof UnfitContent) return false;
+    if (error instanceof RdbCorruptionError || error instanceof UnloadableContentError) return false;
     throw error;
   }
   const digest = engine.call('DEBUG', 'DIGEST');

@@ -278,7 +278,7 @@ describe('an engine that has lost its directory lock', () => {
     const lock = await lockDirectory(dir);
     onTestFinished(() => lock.release());
     await evict();
-    expect(() => lock.disk.create(join(dir.toUpperCase(), 'dump.rdb')).now()).toThrow('no longer owns');
+    expect(() => lock.disk.create(join(dir.toUpperCase(), 'dump.rdb')).runSync()).toThrow('no longer owns');
   });
 
   it('closes quietly if a test has deleted the directory', async () => {

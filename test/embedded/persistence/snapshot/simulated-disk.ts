@@ -1,7 +1,7 @@
 /** A simulated disk with fault injection. A power loss discards everything that was not synced. */
 import { dirname, sep } from 'node:path';
 import type { AppendableFile, Disk, OpenFile } from '../../../../src/embedded/persistence/disk/disk.ts';
-import type { Operation } from '../../../../src/embedded/persistence/disk/operation.ts';
+import type { DiskOperation } from '../../../../src/embedded/persistence/disk/operation.ts';
 
 interface Content {
   written: Buffer;
@@ -38,7 +38,7 @@ export class SimulatedDisk implements Disk {
     return [...this.#names.keys()];
   }
 
-  create(path: string): Operation<OpenFile> {
+  create(path: string): DiskOperation<OpenFile> {
     return this.#operation(() => {
       const content: Content = { written: Buffer.alloc(0), synced: Buffer.alloc(0) };
       this.#names.set(path, content);
@@ -51,7 +51,7 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  grow(path: string, size: number): Operation<AppendableFile> {
+  openForAppend(path: string, size: number): DiskOperation<AppendableFile> {
     return this.#operation(() => {
       const content = this.#names.get(path) ?? { written: Buffer.alloc(0), synced: Buffer.alloc(0) };
       this.#names.set(path, content);
@@ -78,11 +78,11 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  createDirectory(): Operation<void> {
+  createDirectory(): DiskOperation<void> {
     return this.#operation(() => {});
   }
 
-  removeDirectory(path: string): Operation<void> {
+  removeDirectory(path: string): DiskOperation<void> {
     return this.#operation(() => {
       for (const name of this.#names.keys()) if (name.startsWith(path + sep)) this.#names.delete(name);
     });
@@ -93,18 +93,18 @@ export class SimulatedDisk implements Disk {
     return new Map([...this.#durable].map(([path, { synced }]) => [path, synced]));
   }
 
-  rename(from: string, to: string): Operation<void> {
+  rename(from: string, to: string): DiskOperation<void> {
     return this.#operation(() => {
       this.#names.set(to, this.#names.get(from) as Content);
       this.#names.delete(from);
     });
   }
 
-  remove(path: string): Operation<void> {
+  remove(path: string): DiskOperation<void> {
     return this.#operation(() => void this.#names.delete(path));
   }
 
-  syncDirectory(path: string): Operation<void> {
+  syncDirectory(path: string): DiskOperation<void> {
     const isInside = ([name]: readonly [string, Content]): boolean => dirname(name) === path;
     return this.#operation(() => {
       const others = [...this.#durable].filter((entry) => !isInside(entry));
@@ -112,16 +112,16 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  #operation<Result>(act: () => Result): Operation<Result> {
-    const now = (): Result => {
+  #operation<Result>(act: () => Result): DiskOperation<Result> {
+    const runSync = (): Result => {
       this.#count();
       return act();
     };
-    const later = async (): Promise<Result> => {
+    const runAsync = async (): Promise<Result> => {
       if (this.takesTime) await new Promise((resolve) => setImmediate(resolve));
-      return now();
+      return runSync();
     };
-    return { now, later };
+    return { runSync, runAsync };
   }
 
   #count(): void {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { recordedScripts } from '../../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../../src/embedded/engine/script/recorded-scripts.ts';
 import { type RecordedUse, UsageRecorder } from '../../../../src/embedded/portable/record/usage-recorder.ts';
 
 function recorded(): { engine: Engine; recorder: UsageRecorder } {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.make = () => recordedScripts(engine.core, recorder);
+  engine.core.scripts.make = () => createRecordingRunner(engine.core, recorder);
   return { engine, recorder };
 }
 
@@ -14,7 +14,7 @@ const shown = ({ line, command = 'call', touched }: RecordedUse): string =>
   [line, command, ...touched.map(({ rule, key }) => (key === undefined ? rule : `${rule}=${key}`))].join(' ');
 
 const usesOf = (recorder: UsageRecorder): readonly string[] =>
-  recorder.take().flatMap(([, { uses }]) => uses.map(shown));
+  recorder.takeUpdatedScripts().flatMap(([, { uses }]) => uses.map(shown));
 
 it('records each Redis command once per script line, with the keys of its first call', () => {
   const { engine, recorder } = recorded();
@@ -33,7 +33,7 @@ return redis.call('TIME')`;
     '7 TIME',
   ]);
   engine.eval(source, ['{a}'], []);
-  expect(recorder.take()).toEqual([]);
+  expect(recorder.takeUpdatedScripts()).toEqual([]);
   engine.eval(source, [], ['{a}']);
   expect(usesOf(recorder)).toContain('0 call keyless-call');
 });
@@ -66,7 +66,7 @@ it('records a script line again if it later calls another command or uses keys d
 it('records the flags of scripts, and of functions together with their library', () => {
   const { engine, recorder } = recorded();
   engine.eval("#!lua flags=no-writes,allow-stale\nreturn redis.call('GET', KEYS[1])", ['a'], []);
-  expect(recorder.take()).toMatchObject([
+  expect(recorder.takeUpdatedScripts()).toMatchObject([
     [0, { source: "\nreturn redis.call('GET', KEYS[1])", flags: ['no-writes', 'allow-stale'] }],
   ]);
   const library = `#!lua name=lib
@@ -87,7 +87,9 @@ it('records scripts called by EVALSHA, even after SCRIPT FLUSH', () => {
     engine.call('EVALSHA', sha as string, '0');
     engine.call('SCRIPT', 'FLUSH');
   }
-  expect(recorder.take()).toMatchObject([[0, { flags: ['allow-undeclared-keys'], uses: [{}, { line: 2 }] }]]);
+  expect(recorder.takeUpdatedScripts()).toMatchObject([
+    [0, { flags: ['allow-undeclared-keys'], uses: [{}, { line: 2 }] }],
+  ]);
 });
 
 it('records the line of the command, not that of a helper that builds its key', () => {

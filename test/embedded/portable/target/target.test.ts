@@ -3,27 +3,27 @@ import { commandTable } from '../../../../src/embedded/commands/table.ts';
 import type { Target } from '../../../../src/embedded/portable/target/row.ts';
 import {
   commandRestriction,
+  findTarget,
   flagRestriction,
   memberRestriction,
-  targetNamed,
-  unknownTarget,
+  unknownTargetMessage,
 } from '../../../../src/embedded/portable/target/target.ts';
 import { TARGETS } from '../../../../src/embedded/portable/target/targets.ts';
 
-const named = (name: string): Target => targetNamed(name) as Target;
+const named = (name: string): Target => findTarget(name) as Target;
 
 describe('looking up a portability target (a Redis-compatible server) by name', () => {
   it('matches names and aliases case-insensitively', () => {
-    expect(named('Dragonfly').text).toBe('Dragonfly');
+    expect(named('Dragonfly').displayName).toBe('Dragonfly');
     expect(named('redis-enterprise')).toBe(named('redis-cloud'));
   });
 
   it('suggests the closest name and lists all targets if the name is unknown', () => {
-    expect(targetNamed('dragonfy')).toBeUndefined();
-    expect(unknownTarget('dragonfy')).toMatch(
+    expect(findTarget('dragonfy')).toBeUndefined();
+    expect(unknownTargetMessage('dragonfy')).toMatch(
       /^unknown target 'dragonfy'; did you mean dragonfly\? The targets are cluster, elasticache-serverless, /,
     );
-    expect(unknownTarget('oracle')).toMatch(/^unknown target 'oracle'\. The targets are cluster, /);
+    expect(unknownTargetMessage('oracle')).toMatch(/^unknown target 'oracle'\. The targets are cluster, /);
   });
 });
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { ByteString } from '../../../../src/base/bytes.ts';
 import { Crc64 } from '../../../../src/embedded/rdb/crc64.ts';
 import { RdbParser, type RdbParserOptions } from '../../../../src/embedded/rdb/file/file-parser.ts';
-import { RdbDamage } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
 import type { RdbValue } from '../../../../src/embedded/rdb/value/rdb-value.ts';
 
 /** Builds a file from `REDIS0010`, the parts, the EOF marker and the checksum. */
@@ -68,7 +68,7 @@ describe('the RDB parser', () => {
     const file = fileOf(KEYS);
     for (let length = 0; length < file.length; length++)
       for (const options of [{}, { size: length }])
-        expect(() => read(file.subarray(0, length), 9, options), `at ${length}`).toThrow(RdbDamage);
+        expect(() => read(file.subarray(0, length), 9, options), `at ${length}`).toThrow(RdbCorruptionError);
   });
 
   it('rejects a file in which any byte was changed', () => {
@@ -76,7 +76,7 @@ describe('the RDB parser', () => {
     for (let at = 0; at < file.length; at++) {
       const changed = Buffer.from(file);
       changed[at] = (changed[at] as number) ^ 0x10;
-      expect(() => read(changed), `at ${at}`).toThrow(RdbDamage);
+      expect(() => read(changed), `at ${at}`).toThrow(RdbCorruptionError);
     }
   });
 
@@ -90,7 +90,7 @@ describe('the RDB parser', () => {
 
   it('exposes the input that follows the RDB end marker as `rest`', () => {
     const { parser } = read(Buffer.concat([fileOf(KEYS), Buffer.from('*1\r\n')]), 5);
-    expect(parser.rest.toString()).toBe('*1\r\n');
+    expect(parser.trailingBytes.toString()).toBe('*1\r\n');
   });
 
   it.each([

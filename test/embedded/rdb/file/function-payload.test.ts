@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../../src/base/reply.ts';
-import { sealPayload } from '../../../../src/embedded/rdb/dump-payload.ts';
+import { appendPayloadFooter } from '../../../../src/embedded/rdb/dump-payload.ts';
 import { readLibraries, writeLibraries } from '../../../../src/embedded/rdb/file/function-payload.ts';
 
-const withChecksum = (...content: number[]) => sealPayload(Buffer.from(content));
+const withChecksum = (...content: number[]) => appendPayloadFooter(Buffer.from(content));
 
 /** Reads a payload, and returns the sources and the error that stopped it, if any. */
 function outcome(payload: string): { sources: string[]; complaint?: string } {

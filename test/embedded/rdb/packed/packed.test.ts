@@ -7,7 +7,7 @@ import { readListpack } from '../../../../src/embedded/rdb/packed/listpack.ts';
 import { ListpackWriter } from '../../../../src/embedded/rdb/packed/listpack-writer.ts';
 import { readZiplist } from '../../../../src/embedded/rdb/packed/ziplist.ts';
 import { readZipmap } from '../../../../src/embedded/rdb/packed/zipmap.ts';
-import { RdbDamage } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
 
 const text = fc
   .oneof(
@@ -21,7 +21,7 @@ const text = fc
 function listpackOf(items: readonly ByteString[]): Buffer {
   const writer = new ListpackWriter();
   writer.reset();
-  for (const item of items) writer.text(item);
+  for (const item of items) writer.writeString(item);
   return Buffer.from(writer.end());
 }
 
@@ -78,7 +78,7 @@ describe('corrupted bytes', () => {
         try {
           expect(read(content as Buffer, 0).length).toBeLessThanOrEqual(content.length);
         } catch (error) {
-          expect(error).toBeInstanceOf(RdbDamage);
+          expect(error).toBeInstanceOf(RdbCorruptionError);
         }
       }),
       { numRuns: 3000 },

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Backlog } from '../../../../src/embedded/replication/stream/backlog.ts';
-import { History } from '../../../../src/embedded/replication/stream/history.ts';
+import { ReplicationHistory } from '../../../../src/embedded/replication/stream/history.ts';
 
 /** Creates a history with predictable replication IDs: 1, 2, 3 … */
-function historyOf(): History {
+function historyOf(): ReplicationHistory {
   let id = 0;
   const newId = () => String(++id);
-  return new History(newId, newId);
+  return new ReplicationHistory(newId, newId);
 }
 
 describe('the replication backlog', () => {
@@ -28,10 +28,10 @@ describe('the replication backlog', () => {
             written = Buffer.concat([written, bytes]);
             backlog.append(bytes);
           }
-          expect(backlog.length).toBeLessThanOrEqual(backlog.limit);
-          expect(backlog.last(backlog.length).equals(written.subarray(written.length - backlog.length))).toBe(
-            true,
-          );
+          expect(backlog.length).toBeLessThanOrEqual(backlog.limitBytes);
+          expect(
+            backlog.copyLastBytes(backlog.length).equals(written.subarray(written.length - backlog.length)),
+          ).toBe(true);
         }
       }),
       { numRuns: 200 },
@@ -48,25 +48,25 @@ describe('the replication backlog', () => {
 describe('the replication history', () => {
   it('allows a partial resync only from an offset within the backlog', () => {
     const history = historyOf();
-    history.begin(10);
+    history.createBacklog(10);
     history.append(Buffer.from('0123456789ab'));
     const { id } = history;
-    expect(history.since(id, 2)?.toString()).toBe('23456789ab');
-    expect(history.since(id, 12)?.toString()).toBe('');
-    expect(history.since(id, 1)).toBeUndefined();
-    expect(history.since(id, 13)).toBeUndefined();
-    expect(history.since('other', 12)).toBeUndefined();
+    expect(history.backlogSince(id, 2)?.toString()).toBe('23456789ab');
+    expect(history.backlogSince(id, 12)?.toString()).toBe('');
+    expect(history.backlogSince(id, 1)).toBeUndefined();
+    expect(history.backlogSince(id, 13)).toBeUndefined();
+    expect(history.backlogSince('other', 12)).toBeUndefined();
   });
 
   it('accepts the previous replication ID for offsets up to the promotion', () => {
     const history = historyOf();
-    history.begin(100);
+    history.createBacklog(100);
     const { id } = history;
     history.append(Buffer.from('old'));
-    history.branch();
+    history.shiftReplicationId();
     history.append(Buffer.from('new'));
-    expect(history.since(id, 3)?.toString()).toBe('new');
-    expect(history.since(id, 4)).toBeUndefined();
-    expect(history.since(history.id, 4)?.toString()).toBe('ew');
+    expect(history.backlogSince(id, 3)?.toString()).toBe('new');
+    expect(history.backlogSince(id, 4)).toBeUndefined();
+    expect(history.backlogSince(history.id, 4)?.toString()).toBe('ew');
   });
 });

@@ -51,7 +51,7 @@ it("ScriptCounter.take('new') returns only scripts with newly covered lines, and
   const engine = new Engine();
   engine.core.scripts.make = () => luaScriptRunner(engine.core, { onVm: (vm) => vm.addProbe(counter) });
   const hits = (which: 'all' | 'new') =>
-    counter.take(which).map(([, { lines }]) => lines.map((line) => line.hits));
+    counter.takeCoverage(which).map(([, { lines }]) => lines.map((line) => line.hits));
   const run = (arg: string) => engine.eval("if ARGV[1] == 'a' then\n  return 1\nend\nreturn 2", [], [arg]);
   run('b');
   expect(hits('new')).toEqual([[1, 0, 1]]);

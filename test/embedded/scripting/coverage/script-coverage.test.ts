@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { unrunScript } from '../../../../src/embedded/scripting/coverage/unrun-script.ts';
+import { createEmptyCoverage } from '../../../../src/embedded/scripting/coverage/unrun-script.ts';
 
 /** Runs a script once with each of these arguments, and returns its coverage. */
 function coverageOf(source: string, ...args: readonly string[]) {
@@ -120,7 +120,7 @@ return a()`,
 });
 
 it('reports the names of all functions in a file that never ran, including the last one', () => {
-  const { functions } = unrunScript('local function a() end\nlocal function b() end');
+  const { functions } = createEmptyCoverage('local function a() end\nlocal function b() end');
   expect(functions.map(({ name }) => name)).toEqual(['a', 'b']);
 });
 

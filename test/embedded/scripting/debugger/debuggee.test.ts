@@ -12,7 +12,7 @@ import {
   type LineEvent,
 } from '../../../../src/embedded/scripting/debugger/debuggee.ts';
 import { callCommand, evaluate } from '../../../../src/embedded/scripting/debugger/evaluate.ts';
-import { scriptProgram } from '../../../../src/embedded/scripting/debugger/program.ts';
+import { createScriptProgram } from '../../../../src/embedded/scripting/debugger/program.ts';
 import type { DebugData } from '../../../../src/embedded/scripting/debugger/replay.ts';
 import { variablesOf } from '../../../../src/embedded/scripting/debugger/stack.ts';
 import type { ScriptHost } from '../../../../src/embedded/scripting/host.ts';
@@ -32,8 +32,8 @@ class Counter implements ScriptHost {
   total = 0;
   readonly logged: string[] = [];
   readonly called: string[] = [];
-  commandNamed = () => undefined;
-  mayCall = () => true;
+  findCommand = () => undefined;
+  checkAcl = () => true;
   setReplication = () => {};
   random = () => 0.5;
   monotonicMs = () => 0;
@@ -53,11 +53,11 @@ let events: string[];
 
 const always = () => true;
 const witness: DebugListener = {
-  called: (argv) => events.push(argv.join(' ')),
-  replied: ({ reply }) => events.push(`= ${reply}`),
-  failed: (message) => events.push(message),
-  printed: (values) => events.push(`print ${values.join()}`),
-  reachedBreakpoint: () => events.push('breakpoint'),
+  onCall: (argv) => events.push(argv.join(' ')),
+  onReply: ({ reply }) => events.push(`= ${reply}`),
+  onError: (message) => events.push(message),
+  onDebugPrint: (values) => events.push(`print ${values.join()}`),
+  onBreakpoint: () => events.push('breakpoint'),
 };
 
 function debug(source: string, keys: readonly string[] = []): Debuggee {
@@ -69,22 +69,22 @@ function debug(source: string, keys: readonly string[] = []): Debuggee {
   };
   const argv = ['EVAL', ...keys].map((word) => bytes(word));
   const words = { argv, firstKey: 1, firstArg: argv.length };
-  const program = scriptProgram({ source: bytes(source), words, random: new Random().state });
+  const program = createScriptProgram({ source: bytes(source), words, random: new Random().state });
   return new Debuggee(program, data, witness, 1000);
 }
 
 /** Returns the line at which the script is paused, with its variables. */
 function shown(debuggee: Debuggee): string {
-  const { stop, reply } = debuggee;
-  if (stop === undefined) return `reply ${reply}`;
-  const variables = variablesOf(stop.call).filter(({ name }) => !name.startsWith('('));
-  return `${stop.line}: ${variables.map(({ name, value }) => `${name}=${value}`).join(' ')}`;
+  const { pausedAt, reply } = debuggee;
+  if (pausedAt === undefined) return `reply ${reply}`;
+  const variables = variablesOf(pausedAt.call).filter(({ name }) => !name.startsWith('('));
+  return `${pausedAt.line}: ${variables.map(({ name, value }) => `${name}=${value}`).join(' ')}`;
 }
 
 function stepToEnd(debuggee: Debuggee): string[] {
   const places: string[] = [];
   while (debuggee.reply === undefined) {
-    debuggee.goOn(always);
+    debuggee.resumeUntil(always);
     places.push(shown(debuggee));
   }
   return places;
@@ -106,9 +106,9 @@ describe('stepping forward', () => {
 
   it('continues until a line matches the predicate', () => {
     const debuggee = debug(SCRIPT);
-    debuggee.goOn(({ line }) => line === 6);
+    debuggee.resumeUntil(({ line }) => line === 6);
     expect(shown(debuggee)).toBe('6: sum=10');
-    debuggee.goOn(() => false);
+    debuggee.resumeUntil(() => false);
     expect(debuggee.reply).toBe(10);
   });
 
@@ -139,7 +139,7 @@ describe('stepping back', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: places.length }), { maxLength: 5 }), (steps) => {
         for (const step of steps) {
-          debuggee.goTo(step);
+          debuggee.rewindTo(step);
           expect(shown(debuggee)).toBe(places[step - 1]);
           expect(debuggee.step).toBe(step);
         }
@@ -152,10 +152,10 @@ describe('stepping back', () => {
   it('finds the most recent step that matches the predicate', () => {
     const debuggee = debug(SCRIPT);
     const isCall = ({ line }: LineEvent): boolean => line === 3;
-    debuggee.goOn(({ line }) => line === 6);
+    debuggee.resumeUntil(({ line }) => line === 6);
     const found = [1, 2, 3, 4].map(() => {
-      const step = debuggee.lastBefore(isCall);
-      if (step !== undefined) debuggee.goTo(step);
+      const step = debuggee.findPreviousStep(isCall);
+      if (step !== undefined) debuggee.rewindTo(step);
       return step === undefined ? undefined : shown(debuggee);
     });
     expect(found).toEqual(['3: sum=4 i=3', '3: sum=1 i=2', '3: sum=0 i=1', undefined]);
@@ -163,27 +163,27 @@ describe('stepping back', () => {
 
   it('does not repeat earlier output on replay, but reports new output', () => {
     const debuggee = debug(SCRIPT.replace('return', "redis.log(2, 'once') redis.debug(sum) return"));
-    debuggee.goOn(({ line }) => line === 4);
+    debuggee.resumeUntil(({ line }) => line === 4);
     expect(events).toEqual(['INCRBY n 1', '= 1']);
     events = [];
-    debuggee.goTo(3);
+    debuggee.rewindTo(3);
     expect(events).toEqual([]);
-    debuggee.goOn(() => false);
+    debuggee.resumeUntil(() => false);
     expect(events).toEqual(['INCRBY n 1', '= 1', 'INCRBY n 2', '= 3', 'INCRBY n 3', '= 6', 'print 10']);
-    debuggee.goTo(1);
-    debuggee.goOn(() => false);
+    debuggee.rewindTo(1);
+    debuggee.resumeUntil(() => false);
     expect(counter.logged).toEqual(['once']);
   });
 
   it('lists only the commands called before the current step', () => {
     const debuggee = debug(SCRIPT);
-    debuggee.goOn(({ line }) => line === 6);
+    debuggee.resumeUntil(({ line }) => line === 6);
     expect(debuggee.callsFrom(0).map(({ reply, step }) => [reply, step])).toEqual([
       [1, 3],
       [3, 6],
       [6, 9],
     ]);
-    debuggee.goTo(6);
+    debuggee.rewindTo(6);
     expect(debuggee.callCount).toBe(1);
   });
 });
@@ -191,31 +191,31 @@ describe('stepping back', () => {
 describe('input typed in the debugger', () => {
   it('is applied again at the same step when the script is replayed', () => {
     const debuggee = debug('local t = KEYS\nlocal a = t[1]\nreturn a', ['k']);
-    debuggee.goOn(({ line }) => line === 2);
-    expect(debuggee.act((vm) => evaluate(vm, "KEYS[1] = 'typed'"))).toEqual({ value: undefined });
-    debuggee.goTo(1);
-    debuggee.goOn(() => false);
+    debuggee.resumeUntil(({ line }) => line === 2);
+    expect(debuggee.runAction((vm) => evaluate(vm, "KEYS[1] = 'typed'"))).toEqual({ value: undefined });
+    debuggee.rewindTo(1);
+    debuggee.resumeUntil(() => false);
     expect(debuggee.reply).toBe('typed');
   });
 
   it('that writes to Redis at an earlier step changes the results of the later steps', () => {
     const debuggee = debug(SCRIPT);
-    debuggee.goOn(({ line }) => line === 6);
-    debuggee.goTo(6);
-    expect(debuggee.act((vm) => callCommand(vm, ['INCRBY', 'n', '100']))).toEqual({ value: 101 });
-    debuggee.goOn(() => false);
+    debuggee.resumeUntil(({ line }) => line === 6);
+    debuggee.rewindTo(6);
+    expect(debuggee.runAction((vm) => callCommand(vm, ['INCRBY', 'n', '100']))).toEqual({ value: 101 });
+    debuggee.resumeUntil(() => false);
     expect(debuggee.reply).toBe(1 + 103 + 106);
     expect(counter.total).toBe(106);
   });
 
   it('can raise an error that the script catches', () => {
     const debuggee = debug('local ok, message = pcall(function()\n return 1 end)\nreturn message');
-    debuggee.goOn(({ line, step }) => line === 2 && step > 2);
+    debuggee.resumeUntil(({ line, step }) => line === 2 && step > 2);
     const fail = (): never => {
       throw new LuaError('typed');
     };
-    expect(debuggee.act(fail)).toBeUndefined();
-    debuggee.goOn(() => false);
+    expect(debuggee.runAction(fail)).toBeUndefined();
+    debuggee.resumeUntil(() => false);
     expect(debuggee.reply).toBe('typed');
   });
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { sealPayload } from '../../../../src/embedded/rdb/dump-payload.ts';
+import { appendPayloadFooter } from '../../../../src/embedded/rdb/dump-payload.ts';
 import { writeLibraries } from '../../../../src/embedded/rdb/file/function-payload.ts';
 import { LibraryStore } from '../../../../src/embedded/scripting/function/library-store.ts';
 
@@ -117,7 +117,7 @@ describe('FUNCTION RESTORE', () => {
       (sources, damages, policy) => {
         const content = Buffer.from(writeLibraries(sources.map(bytes)), 'latin1').subarray(0, -10);
         for (const { at, byte } of damages) if (at < content.length) content[at] = byte;
-        const payload = Buffer.from(sealPayload(content), 'latin1');
+        const payload = Buffer.from(appendPayloadFooter(content), 'latin1');
         const before = state();
         try {
           engine.call('FUNCTION', 'RESTORE', payload, policy);

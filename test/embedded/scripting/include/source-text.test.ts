@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { linesOf, locateFile } from '../../../../src/embedded/scripting/include/source-text.ts';
+import { indexLines, locateFile } from '../../../../src/embedded/scripting/include/source-text.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])
@@ -9,7 +9,7 @@ return n
 
 /** Maps the lines of a script to those of a file, as `scriptLine:fileLine`. */
 function lineMapping(file: string, script: string): string | undefined {
-  const map = locateFile(linesOf(file), linesOf(script));
+  const map = locateFile(indexLines(file), indexLines(script));
   return map && [...map].map((pair) => pair.join(':')).join(' ');
 }
 

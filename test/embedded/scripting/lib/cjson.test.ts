@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { bytes, fromText, toText } from '../../../../src/base/bytes.ts';
 import { decodeJson } from '../../../../src/embedded/scripting/lib/cjson-decode.ts';
 import { JsonEncoder } from '../../../../src/embedded/scripting/lib/cjson-encode.ts';
-import { NOT_PLAIN, PlainDecoder } from '../../../../src/embedded/scripting/lib/cjson-fast.ts';
+import { FastJsonDecoder, NEEDS_FALLBACK } from '../../../../src/embedded/scripting/lib/cjson-fast.ts';
 import { defaultOptions, JSON_NULL } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
 import { LuaError, LuaTable, type LuaValue, LuaVm } from '../../../../src/vm/index.ts';
 import { codePoint } from '../../../support/code-point.ts';
 
 const { host } = new LuaVm();
-const fast = new PlainDecoder(host);
+const fast = new FastJsonDecoder(host);
 
 /** Converts decoded JSON to JavaScript values, in table iteration order. */
 function toJs(value: LuaValue): unknown {
@@ -42,10 +42,10 @@ describe('cjson', () => {
     fc.assert(
       fc.property(document, (text) => {
         const plain = fast.decode(text, 1000);
-        fc.pre(plain !== NOT_PLAIN);
+        fc.pre(plain !== NEEDS_FALLBACK);
         // Only the full decoder reads hexadecimal numbers.
         const wrapped = bytes(`[0x1,${text}]`);
-        expect(fast.decode(wrapped, 1000)).toBe(NOT_PLAIN);
+        expect(fast.decode(wrapped, 1000)).toBe(NEEDS_FALLBACK);
         const table = decodeJson(host, wrapped, options, fast) as LuaTable;
         expect(toJs(plain as LuaValue)).toEqual(toJs(table.get(2)));
       }),
@@ -54,7 +54,7 @@ describe('cjson', () => {
 
   it('preserves field order when documents alternate between two orders', () => {
     const texts = ['{"id":7,"name":"x","visits":3,"tags":1}', '{"id":7,"tags":1,"visits":3,"name":"x"}'];
-    const first = texts.map((text) => toJs(new PlainDecoder(host).decode(text, 9) as LuaValue));
+    const first = texts.map((text) => toJs(new FastJsonDecoder(host).decode(text, 9) as LuaValue));
     expect(first[0]).not.toEqual(first[1]);
     for (let i = 0; i < 20; i++)
       expect(toJs(fast.decode(texts[i % 2] as string, 9) as LuaValue)).toEqual(first[i % 2]);

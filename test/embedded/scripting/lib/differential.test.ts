@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeBit } from '../../../../src/embedded/scripting/lib/bit.ts';
+import { makeBitLibrary } from '../../../../src/embedded/scripting/lib/bit.ts';
 import { cjsonLibrary } from '../../../../src/embedded/scripting/lib/cjson.ts';
 import { defaultOptions } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
 import { cmsgpackLibrary } from '../../../../src/embedded/scripting/lib/cmsgpack.ts';
-import { makeStruct } from '../../../../src/embedded/scripting/lib/struct.ts';
+import { makeStructLibrary } from '../../../../src/embedded/scripting/lib/struct.ts';
 import type { LuaVm } from '../../../../src/vm/index.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
 import { labelled, runOnOracle, runOnVm, scriptOf, standardVm } from '../../../vm/stdlib/lua-rows.ts';
@@ -13,12 +13,12 @@ import { BIT_ROWS, CMSGPACK_ROWS, MEMBER_ROWS, STRUCT_ROWS } from './library-row
 function libraryVm(): LuaVm {
   const vm = standardVm();
   const tables = {
-    cjson: vm.host.library(
-      cjsonLibrary(vm.host, (library) => vm.host.library(library), defaultOptions(false)),
+    cjson: vm.host.makeLibraryTable(
+      cjsonLibrary(vm.host, (library) => vm.host.makeLibraryTable(library), defaultOptions(false)),
     ),
-    cmsgpack: vm.host.library(cmsgpackLibrary(vm.host)),
-    struct: makeStruct(vm.host),
-    bit: makeBit(vm.host),
+    cmsgpack: vm.host.makeLibraryTable(cmsgpackLibrary(vm.host)),
+    struct: makeStructLibrary(vm.host),
+    bit: makeBitLibrary(vm.host),
   };
   for (const [name, table] of Object.entries(tables)) {
     table.readonly = true;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { profiledScripts } from '../../../../src/embedded/engine/script/profiled-scripts.ts';
+import { createProfilingRunner } from '../../../../src/embedded/engine/script/profiled-scripts.ts';
 import { ScriptProfiler } from '../../../../src/embedded/scripting/profile/script-profiler.ts';
 
 /** The number of samples to collect, and the maximum number of attempts, because the machine may be busy. */
@@ -9,7 +9,7 @@ const [WANTED, MAX_TRIES] = [200, 2_000];
 function profiled(): { engine: Engine; profiler: ScriptProfiler } {
   const engine = new Engine();
   const profiler = new ScriptProfiler();
-  engine.core.scripts.make = () => profiledScripts(engine.core, profiler);
+  engine.core.scripts.make = () => createProfilingRunner(engine.core, profiler);
   return { engine, profiler };
 }
 

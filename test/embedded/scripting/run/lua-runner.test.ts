@@ -147,9 +147,12 @@ describe('a long-running script that is switched midway to interruptible executi
   it.each(rows)(
     'neither repeats nor loses a write or other side effect: $title',
     async ({ source, runOf }) => {
-      const whole = await runOf(source, { first: 1e9 });
-      for (const first of SWITCH_POINTS)
-        expect(await runOf(source, { first, ration: 7, fastMs: 0 }), `switched at ${first}`).toEqual(whole);
+      const whole = await runOf(source, { initialFuel: 1e9 });
+      for (const initialFuel of SWITCH_POINTS)
+        expect(
+          await runOf(source, { initialFuel, refillFuel: 7, maxFastModeMs: 0 }),
+          `switched at ${initialFuel}`,
+        ).toEqual(whole);
     },
   );
 });
@@ -158,12 +161,12 @@ describe('a script that runs with coverage counters', () => {
   it.each(rows)(
     'gives the same result as without coverage, whether or not it runs in time slices: $title',
     async ({ source, runOf }) => {
-      const whole = await runOf(source, { first: 1e9 });
+      const whole = await runOf(source, { initialFuel: 1e9 });
       const onVm: VmOptions['onVm'] = (vm) => {
         vm.addProbe(new ScriptCounter());
       };
-      expect(await runOf(source, { onVm, first: 1e9 })).toEqual(whole);
-      expect(await runOf(source, { onVm, first: 5, ration: 7, fastMs: 0 })).toEqual(whole);
+      expect(await runOf(source, { onVm, initialFuel: 1e9 })).toEqual(whole);
+      expect(await runOf(source, { onVm, initialFuel: 5, refillFuel: 7, maxFastModeMs: 0 })).toEqual(whole);
     },
   );
 });

@@ -4,16 +4,16 @@ import { Double, ErrorReply, MapReply, type Reply, SetReply, Status } from '../.
 import { REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
 import { fromLua } from '../../../../src/embedded/scripting/from-lua.ts';
 import type { ScriptHost } from '../../../../src/embedded/scripting/host.ts';
-import { Scripts } from '../../../../src/embedded/scripting/run/scripts.ts';
+import { ScriptRegistry } from '../../../../src/embedded/scripting/run/scripts.ts';
 import { parseShebang } from '../../../../src/embedded/scripting/shebang.ts';
 import { toLua } from '../../../../src/embedded/scripting/to-lua.ts';
 import { LuaTable } from '../../../../src/vm/index.ts';
 
 const silentHost: ScriptHost = {
   compat: REDIS_7_0,
-  commandNamed: () => undefined,
+  findCommand: () => undefined,
   call: () => null,
-  mayCall: () => true,
+  checkAcl: () => true,
   setReplication: () => {},
   log: () => {},
   random: () => 0.5,
@@ -21,29 +21,29 @@ const silentHost: ScriptHost = {
   freezeTime: () => {},
 };
 
-function run(scripts: Scripts, source: string): Reply {
+function run(scripts: ScriptRegistry, source: string): Reply {
   const words = { argv: [], firstKey: 0, firstArg: 0 };
-  return scripts.run(scripts.fromSource(bytes(source)), words, { maySuspend: false }) as Reply;
+  return scripts.run(scripts.getOrCompile(bytes(source)), words, { maySuspend: false }) as Reply;
 }
 
 describe('Scripts', () => {
   it('compiles a source once, and finds it by upper- or lower-case SHA-1', () => {
-    const scripts = new Scripts(silentHost, Number.POSITIVE_INFINITY);
-    const script = scripts.fromSource(bytes('return 1'));
-    expect(scripts.fromSource(bytes('return 1'))).toBe(script);
+    const scripts = new ScriptRegistry(silentHost, Number.POSITIVE_INFINITY);
+    const script = scripts.getOrCompile(bytes('return 1'));
+    expect(scripts.getOrCompile(bytes('return 1'))).toBe(script);
     expect(scripts.fromSha(bytes(script.sha().toUpperCase()))).toBe(script);
-    expect(scripts.usage).toMatchObject({ count: 1, sourceBytes: 8, evicted: 0 });
+    expect(scripts.usage).toMatchObject({ count: 1, sourceBytes: 8, evictedCount: 0 });
     expect([...scripts.sources()]).toEqual([[script.sha(), 'return 1']]);
   });
 
   it('does not cache a source that fails to compile', () => {
-    const scripts = new Scripts(silentHost, Number.POSITIVE_INFINITY);
-    expect(() => scripts.fromSource(bytes('x y'))).toThrow();
+    const scripts = new ScriptRegistry(silentHost, Number.POSITIVE_INFINITY);
+    expect(() => scripts.getOrCompile(bytes('x y'))).toThrow();
     expect(scripts.usage.count).toBe(0);
   });
 
   it('flush() clears the scripts and the cjson options that they set', () => {
-    const scripts = new Scripts(silentHost, Number.POSITIVE_INFINITY);
+    const scripts = new ScriptRegistry(silentHost, Number.POSITIVE_INFINITY);
     run(scripts, 'cjson.encode_number_precision(3)');
     expect(run(scripts, 'return cjson.encode({1.23456})')).toBe('[1.23]');
     scripts.flush();
@@ -55,7 +55,7 @@ describe('Scripts', () => {
     const call = () => {
       throw new Error('broken');
     };
-    const broken = new Scripts({ ...silentHost, call }, Number.POSITIVE_INFINITY);
+    const broken = new ScriptRegistry({ ...silentHost, call }, Number.POSITIVE_INFINITY);
     expect(() => run(broken, "pcall(redis.call, 'x')")).toThrow('broken');
     expect(run(broken, 'return 1')).toBe(1);
   });
@@ -66,8 +66,8 @@ describe('readHead', () => {
     const head = parseShebang(bytes('#!lua flags=no-writes,allow-oom\nreturn 1'));
     expect(head.body).toBe('\nreturn 1');
     expect([...head.flags]).toEqual(['no-writes', 'allow-oom']);
-    expect(head.isCompat).toBe(false);
-    expect(parseShebang(bytes('return 1'))).toMatchObject({ body: 'return 1', isCompat: true });
+    expect(head.lacksShebang).toBe(false);
+    expect(parseShebang(bytes('return 1'))).toMatchObject({ body: 'return 1', lacksShebang: true });
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { bestReplica } from '../../../../src/embedded/sentinel/monitor/best-replica.ts';
+import { selectBestReplica } from '../../../../src/embedded/sentinel/monitor/best-replica.ts';
 import type { WatchedServer } from '../../../../src/embedded/sentinel/monitor/watched-server.ts';
 
 function server(runId: string, facts: Partial<WatchedServer> = {}): WatchedServer {
@@ -22,5 +22,5 @@ it.each([
   ['only a replica whose priority is not 0', [server('a', { priority: 0 }), server('b')], 'b'],
   ['no server that is already a master', [server('a', { role: 'master' })], undefined],
 ] as const)('a failover selects %s', (_title, servers, expected) => {
-  expect(bestReplica(servers)?.runId).toBe(expected);
+  expect(selectBestReplica(servers)?.runId).toBe(expected);
 });

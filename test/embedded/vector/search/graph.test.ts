@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { HnswGraph } from '../../../../src/embedded/vector/search/graph.ts';
-import { type Precision, VectorRows } from '../../../../src/embedded/vector/search/rows.ts';
+import { type Quantization, VectorRows } from '../../../../src/embedded/vector/search/rows.ts';
 import { scanRows } from '../../../../src/embedded/vector/search/scan.ts';
 import { normalise } from '../../../../src/embedded/vector/search/unit-vector.ts';
 import { SEED } from '../../../support/seed.ts';
@@ -34,10 +34,10 @@ function recall(graph: HnswGraph, next: () => Float32Array): number {
   const searches = 40;
   for (let i = 0; i < searches; i++) {
     graph.vectors.setQuery(next());
-    const { distances } = scanRows(graph.vectors, { effort: WANTED }, (row) => row);
+    const { distances } = scanRows(graph.vectors, { ef: WANTED }, (row) => row);
     const limit = distances.at(-1) as number;
     found += graph
-      .search({ effort: EFFORT })
+      .search({ ef: EFFORT })
       .distances.slice(0, WANTED)
       .filter((distance) => distance <= limit).length;
   }
@@ -58,7 +58,7 @@ function expectConsistent(graph: HnswGraph): void {
   expect(wrong).toEqual([]);
 }
 
-describe.each<Precision>(['float', 'byte', 'bit'])(
+describe.each<Quantization>(['float', 'byte', 'bit'])(
   `nearest-neighbour graph with %s precision (seed ${SEED})`,
   (precision) => {
     it('finds almost all nearest neighbours, even after removals', () => {
@@ -74,7 +74,7 @@ describe.each<Precision>(['float', 'byte', 'bit'])(
       expectConsistent(graph);
       expect(recall(graph, next)).toBeGreaterThan(0.95);
       while (vectors.count > 0) graph.remove(Math.floor(random() * vectors.count));
-      expect(graph.search({ effort: 1 }).rows).toEqual([]);
+      expect(graph.search({ ef: 1 }).rows).toEqual([]);
     });
   },
 );
@@ -96,11 +96,11 @@ describe('nearest-neighbour graph', () => {
     for (let i = 0; i < 1000; i++) graph.add(vectors.add(next()), EFFORT, random());
     vectors.setQuery(next());
     const accepts = (row: number): boolean => row % 100 === 7;
-    expect(graph.search({ effort: 100, accepts }).rows.toSorted((a, b) => a - b)).toEqual(
+    expect(graph.search({ ef: 100, accepts }).rows.toSorted((a, b) => a - b)).toEqual(
       Array.from({ length: 10 }, (_, at) => at * 100 + 7),
     );
     const visited = new Set<number>();
-    graph.search({ effort: 100, maxVisited: 50, accepts: (row) => visited.add(row) && false });
+    graph.search({ ef: 100, maxVisited: 50, accepts: (row) => visited.add(row) && false });
     expect(visited.size).toBeLessThan(50 + 32);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { type Precision, VectorRows } from '../../../../src/embedded/vector/search/rows.ts';
+import { type Quantization, VectorRows } from '../../../../src/embedded/vector/search/rows.ts';
 import { normalise } from '../../../../src/embedded/vector/search/unit-vector.ts';
 import { SEED } from '../../../support/seed.ts';
 
@@ -14,7 +14,7 @@ function seededRandom(): () => number {
 /** Large enough that, for every dimension, the second half of the vectors no longer fits in a plain buffer. */
 const COUNT = 3000;
 
-describe.each<Precision>(['float', 'byte', 'bit'])(
+describe.each<Quantization>(['float', 'byte', 'bit'])(
   `VectorRows with %s precision (seed ${SEED})`,
   (precision) => {
     it.each([1, 7, 33, 130])(
@@ -55,6 +55,6 @@ describe.each<Precision>(['float', 'byte', 'bit'])(
 function distances(rows: VectorRows, query: Float32Array, start: number): readonly number[] {
   rows.setQuery(query);
   for (let at = 0; at < 10; at++) rows.ids[at] = start + at;
-  rows.compare(10);
+  rows.computeDistances(10);
   return [...rows.distances.subarray(0, 10)];
 }

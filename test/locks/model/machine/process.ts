@@ -5,7 +5,7 @@
 import type { Timer, World } from '../../../../src/base/world.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
-import { createEvaluateOnDisk, lendSingleConnection } from '../../../../src/client/wait-aof.ts';
+import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/client/wait-aof.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 import type { Application, Clock } from './application.ts';
@@ -221,7 +221,7 @@ export class RunningProcess {
       isCluster: this.#setup.isCluster,
       evaluate,
       evaluateOnDisk: createEvaluateOnDisk({
-        lend: lendSingleConnection({ evaluate, send }),
+        withConnection: withSingleConnection({ evaluate, send }),
         onLost: (listener) => {
           this.#onDisconnect[server] = listener;
         },

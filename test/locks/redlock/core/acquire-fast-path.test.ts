@@ -11,7 +11,7 @@ const RECORD = 'lock:record';
 const KEYS = keysOf('lock:', 'job');
 const CLAIM = { resources: [KEYS], value: 'me@test' };
 const HEAD = { keys: 'witness', args: ['', 'prefixed', 'record', '10000', '300000'] } as const;
-const PLACE = { ticket: 1, client: 'me', previous: '-' };
+const PLACE = { ticket: 1, client: 'me', previousValue: '-' };
 const HIGH = 127;
 
 type Command = readonly [name: string, ...words: (string | number)[]];

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
-import { keysOf, recordKey, SlotRecords } from '../../../../src/locks/redlock/core/key.ts';
+import { keysOf, restartRecordKey, SlotRecords } from '../../../../src/locks/redlock/core/key.ts';
 
 describe('keysOf', () => {
   it.each([
@@ -46,10 +46,10 @@ describe('keysOf', () => {
 
 describe("the key of a server's lock metadata, which is used to detect restarts", () => {
   it('is one fixed key on a standalone server, and one key per hash slot on a cluster', () => {
-    expect(recordKey('lock:')).toBe('lock:record');
+    expect(restartRecordKey('lock:')).toBe('lock:record');
     const records = new SlotRecords('lock:');
-    const record = records.beside('lock:{orders}');
+    const record = records.recordKeyInSlotOf('lock:{orders}');
     expect(slotOf(record)).toBe(slotOf('lock:{orders}'));
-    expect(records.beside('lock:{orders}')).toBe(record);
+    expect(records.recordKeyInSlotOf('lock:{orders}')).toBe(record);
   });
 });

@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import {
   askedInstances,
+  createRound,
   instancesWithoutLock,
-  openRound,
   type Round,
   type RoundEffect,
   type RoundEvent,
@@ -43,7 +43,7 @@ function applyEvents(
   events: readonly RoundEvent[],
   spares: readonly number[] = [],
 ): readonly string[] {
-  let round = openRound(rule, spares);
+  let round = createRound(rule, spares);
   return events.map((event) => {
     const [next, effects] = stepRound(round, event);
     round = next;
@@ -202,7 +202,7 @@ describe('a voting round (one attempt to get a lock from a quorum of instances)'
   });
 
   it("lists the instances that don't hold the lock", () => {
-    let round = openRound(ruleOf(3));
+    let round = createRound(ruleOf(3));
     for (const event of [vote(0, granted(1)), vote(1, DOWN), vote(2, granted(1))])
       [round] = stepRound(round, event);
     expect(instancesWithoutLock(round)).toEqual([1]);
@@ -257,7 +257,7 @@ describe('with votes, lost messages, duplicates and late replies in any order', 
     fc.assert(
       fc.property(SIZES, fc.array(EVENT, { maxLength: 30 }), ([n, spares], plan) => {
         const rule = ruleOf(n);
-        let round = openRound(
+        let round = createRound(
           rule,
           Array.from({ length: spares }, (_, i) => n - 1 - i),
         );

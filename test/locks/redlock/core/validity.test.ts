@@ -6,7 +6,7 @@ import {
   driftMs,
   elapsedMs,
   type Lease,
-  momentOf,
+  readClocks,
   remainingMs,
 } from '../../../../src/locks/redlock/core/validity.ts';
 
@@ -74,10 +74,10 @@ describe('the time for which a client considers its lock valid', () => {
 
   it('counts down to zero at the TTL minus the drift allowance', () => {
     const world = new ManualWorld({ startMs: 5_000 });
-    const lease: Lease = { since: momentOf(world), ttlMs: 100, driftMs: 3 };
+    const lease: Lease = { since: readClocks(world), ttlMs: 100, driftMs: 3 };
     world.advance(96);
-    expect(remainingMs(lease, momentOf(world))).toBe(1);
+    expect(remainingMs(lease, readClocks(world))).toBe(1);
     world.advance(1);
-    expect(remainingMs(lease, momentOf(world))).toBe(0);
+    expect(remainingMs(lease, readClocks(world))).toBe(0);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_TOKEN, readExtension, readVote } from '../../../../src/locks/redlock/core/vote.ts';
+import { MAX_TOKEN, parseExtensionVote, parseVote } from '../../../../src/locks/redlock/core/vote.ts';
 import { describeVote } from '../../../../src/locks/redlock/failure/describe-vote.ts';
 
 describe("parsing a lock script's answer as a vote", () => {
@@ -17,7 +17,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['quarantined', 40], { kind: 'quarantined', leftMs: 40 }],
     [['unrecovered', 1_700_000_000_000], { kind: 'unrecovered', untilMs: 1_700_000_000_000 }],
   ])("converts the script's answer %o to the matching vote object", (answer, vote) => {
-    expect(readVote(answer)).toEqual(vote);
+    expect(parseVote(answer)).toEqual(vote);
   });
 
   it.each([
@@ -42,21 +42,21 @@ describe("parsing a lock script's answer as a vote", () => {
     [{ granted: 1 }],
     [10n],
   ])('treats the malformed answer %o as a server that is down', (answer) => {
-    const vote = readVote(answer);
+    const vote = parseVote(answer);
     expect(vote.kind).toBe('down');
     expect(describeVote(vote)).toMatch(/^down: unexpected answer/);
   });
 
   it('accepts the reply "extended" to an extend request, and treats "granted" as a server that is down', () => {
-    expect(readExtension(['extended'])).toEqual({ kind: 'granted', token: 0 });
-    expect(readExtension(['lost'])).toEqual({ kind: 'lost' });
-    expect(readExtension(['granted', 7]).kind).toBe('down');
+    expect(parseExtensionVote(['extended'])).toEqual({ kind: 'granted', token: 0 });
+    expect(parseExtensionVote(['lost'])).toEqual({ kind: 'lost' });
+    expect(parseExtensionVote(['granted', 7]).kind).toBe('down');
   });
 
   it('keeps the error as the cause of a failed vote', () => {
     const cause = new Error('READONLY You can’t write against a read only replica.');
-    expect(readVote(cause)).toEqual({ kind: 'down', cause });
-    expect(readVote(['broken', 'WRONGTYPE'])).toEqual({ kind: 'down', cause: new Error('WRONGTYPE') });
+    expect(parseVote(cause)).toEqual({ kind: 'down', cause });
+    expect(parseVote(['broken', 'WRONGTYPE'])).toEqual({ kind: 'down', cause: new Error('WRONGTYPE') });
   });
 
   it.each([
@@ -66,6 +66,6 @@ describe("parsing a lock script's answer as a vote", () => {
     [['amnesiac'], "is new or has lost its data, and hasn't joined the quorum yet"],
     [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
   ])('describes the answer %o in plain words for error messages', (answer, words) => {
-    expect(describeVote(readVote(answer))).toBe(words);
+    expect(describeVote(parseVote(answer))).toBe(words);
   });
 });

@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { Hints } from '../../../../src/locks/redlock/fence/token-hint.ts';
+import { TokenHints } from '../../../../src/locks/redlock/fence/token-hint.ts';
 
 /** The number of resources that have their own hint. */
 const TABLE_SIZE = 1_024;
 
 const DAY_MS = 86_400_000;
 
-function learnOthers(hints: Hints, from: number, count: number): void {
+function learnOthers(hints: TokenHints, from: number, count: number): void {
   for (let i = from; i < from + count; i++) hints.learn(`other-${i}`, 10);
 }
 
 describe("a client's cached estimates of each resource's fencing counter", () => {
   it('start at the current time minus one day', () => {
-    const hints = new Hints(new ManualWorld({ startMs: DAY_MS + 1_800 }));
+    const hints = new TokenHints(new ManualWorld({ startMs: DAY_MS + 1_800 }));
     expect(hints.of(['a'])).toBe(1_800);
     hints.learn('a', 1_801);
     expect([hints.of(['a']), hints.of(['b'])]).toEqual([1_801, 1_801]);
   });
 
   it('return the highest counter seen for the requested resources', () => {
-    const hints = new Hints(new ManualWorld({ startMs: 4 }));
+    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
     hints.learn('a', 5);
     hints.learn('b', 9);
     hints.learn('a', 3);
@@ -28,14 +28,14 @@ describe("a client's cached estimates of each resource's fencing counter", () =>
   });
 
   it('return the highest counter of any resource for an unknown resource', () => {
-    const hints = new Hints(new ManualWorld({ startMs: 4 }));
+    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
     hints.learn('a', 7);
     hints.learn('b', 7);
     expect(hints.of(['c'])).toBe(7);
   });
 
   it('evict the oldest resource when the table is full, unless it was updated recently', () => {
-    const hints = new Hints(new ManualWorld({ startMs: 4 }));
+    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
     hints.learn('busy', 1);
     hints.learn('idle', 1);
     learnOthers(hints, 0, TABLE_SIZE - 2);
@@ -45,7 +45,7 @@ describe("a client's cached estimates of each resource's fencing counter", () =>
   });
 
   it('evict a once frequently updated resource after enough other resources have been added', () => {
-    const hints = new Hints(new ManualWorld({ startMs: 4 }));
+    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
     hints.learn('busy', 1);
     hints.learn('busy', 2);
     learnOthers(hints, 0, 2 * TABLE_SIZE);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildCallArguments } from '../../../../src/locks/redlock/core/call-head.ts';
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
-import { Joiner } from '../../../../src/locks/redlock/instance/joiner.ts';
+import { RequestMerger } from '../../../../src/locks/redlock/instance/joiner.ts';
 
 const HEAD = { keys: 'record', args: ['head'] } as const;
 const part = (name: string, script: Request['script'] = 'acquire') => ({
@@ -10,7 +10,7 @@ const part = (name: string, script: Request['script'] = 'acquire') => ({
 
 describe('the keys and arguments of a batched script call', () => {
   it("list the server's lock metadata key, the common arguments, and then each request", () => {
-    const words = buildCallArguments(new Joiner().join([part('a'), part('b')]), HEAD, 'record');
+    const words = buildCallArguments(new RequestMerger().join([part('a'), part('b')]), HEAD, 'record');
     expect(words).toEqual({ head: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
     expect(buildCallArguments(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
     const { keys } = buildCallArguments(part('a').request, { keys: 'witness', args: [] }, 'record');
@@ -18,7 +18,7 @@ describe('the keys and arguments of a batched script call', () => {
   });
 
   it('are built only once for instances that get the same requests', () => {
-    const joiner = new Joiner();
+    const joiner = new RequestMerger();
     const [a, b, c] = [part('a'), part('b'), part('c', 'release')];
     const first = joiner.join([a, b]);
     joiner.join([c, c]);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
-import type { CallHeads } from '../../../../src/locks/redlock/core/call-head.ts';
+import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-head.ts';
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
 
 const NONE = { args: [] };
 const scripts = loadScripts();
-const NAMES = Object.keys(scripts) as (keyof CallHeads)[];
-const heads: CallHeads = {
-  ...NAMES.reduce((all, name) => Object.assign(all, { [name]: NONE }), {} as CallHeads),
+const NAMES = Object.keys(scripts) as (keyof CallPrefixes)[];
+const heads: CallPrefixes = {
+  ...NAMES.reduce((all, name) => Object.assign(all, { [name]: NONE }), {} as CallPrefixes),
   acquire: { keys: 'record', args: ['head'] },
   share: { keys: 'witness', args: [], needsCheck: true },
   release: { args: ['0'] },
@@ -115,7 +115,7 @@ describe('RequestBatcher', () => {
       isChecked ||= name === 'check';
       return name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked';
     };
-    const votes: CallHeads = { ...heads, acquire: { keys: 'witness', args: [], needsCheck: true } };
+    const votes: CallPrefixes = { ...heads, acquire: { keys: 'witness', args: [], needsCheck: true } };
     const batcher = new RequestBatcher(
       { name: 'one', evaluate },
       { ...options, policy: { ...policy, mode: 'record' }, heads: () => votes },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld, type Timer } from '../../../../src/base/world.ts';
-import { SharedTimer, type Timed } from '../../../../src/locks/redlock/instance/shared-timer.ts';
+import { SharedTimer, type TimedOperation } from '../../../../src/locks/redlock/instance/shared-timer.ts';
 
 const BUSY_MS = 50;
 
@@ -35,7 +35,7 @@ function makeTimer() {
   const world = new CountingWorld();
   const sharedTimer = new SharedTimer(world);
   const told: string[] = [];
-  const wait = (name: string, delayMs: number): Timed => {
+  const wait = (name: string, delayMs: number): TimedOperation => {
     const timed = { dueAtMs: world.monotonicMs() + delayMs, onDue: () => void told.push(name) };
     sharedTimer.add(timed);
     return timed;

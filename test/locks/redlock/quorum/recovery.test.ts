@@ -12,14 +12,14 @@ import {
   timed,
 } from '../../../support/redlock/quorum.ts';
 
-const voting = (high: number, begunWith: readonly string[] = []): RecordState => ({
+const voting = (high: number, bootstrapMarkers: readonly string[] = []): RecordState => ({
   kind: 'voting',
   high,
-  begunWith,
+  bootstrapMarkers,
 });
-const withoutRecord = (nowMs = 1_000, mark = 'm'): RecordState => ({ kind: 'amnesiac', nowMs, mark });
+const withoutRecord = (nowMs = 1_000, marker = 'm'): RecordState => ({ kind: 'amnesiac', nowMs, marker });
 const graceEnded = (untilMs: number, high = 0): RecordState => ({ kind: 'unrecovered', untilMs, high });
-const QUARANTINED: RecordState = { kind: 'quarantined', leftMs: 1, high: 3 };
+const QUARANTINED: RecordState = { kind: 'quarantined', remainingMs: 1, high: 3 };
 const SILENT: RecordState = { kind: 'silent' };
 
 /** Returns the recovery steps for these instance states, one line for each. */
@@ -31,7 +31,7 @@ function plan(
     quorum: quorumOf(states.length),
     earlier,
     quarantineMs: 500,
-    endedMs: (instance) => {
+    graceEndedAtMs: (instance) => {
       const state = states[instance];
       return knownEnded && state?.kind === 'unrecovered' ? state.untilMs : undefined;
     },

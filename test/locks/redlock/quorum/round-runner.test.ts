@@ -5,12 +5,12 @@ import { ManualWorld } from '../../../../src/base/world.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import { acquireRequest } from '../../../../src/locks/redlock/core/request.ts';
 import {
-  openRound,
+  createRound,
   type Round,
   type RoundRule,
   stepRound,
 } from '../../../../src/locks/redlock/core/round.ts';
-import { readVote } from '../../../../src/locks/redlock/core/vote.ts';
+import { parseVote } from '../../../../src/locks/redlock/core/vote.ts';
 import { buildContext } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
 import { RoundRunner } from '../../../../src/locks/redlock/quorum/round-runner.ts';
 
@@ -60,12 +60,12 @@ function runReducer(asked: readonly number[], replies: readonly (readonly [numbe
   // Subtracts 2 ms for clock resolution, and 1 ms for the minimum validity of a lock.
   const rule: RoundRule = { instances: INSTANCES, votes: 3, budgetMs: TTL_MS - 3, givesBack: 'all' };
   const spares = [...Array(INSTANCES).keys()].filter((instance) => !asked.includes(instance));
-  let round = openRound(rule, spares);
+  let round = createRound(rule, spares);
   for (const [instance, reply] of replies)
     [round] = stepRound(round, {
       kind: 'vote',
       instance,
-      vote: readVote(reply.split(' ')),
+      vote: parseVote(reply.split(' ')),
       elapsedMs: 0,
     });
   return round;

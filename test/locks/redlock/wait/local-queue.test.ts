@@ -8,14 +8,14 @@ describe('the in-process queue of callers', () => {
   it('admits the first caller immediately, and the others in arrival order', async () => {
     const queue = new LocalQueue();
     const order: string[] = [];
-    const first = queue.enterNow(['a']);
+    const first = queue.tryTakeTurn(['a']);
     for (const name of ['second', 'third'])
-      void queue.enter(['a'], NEVER).then((turn) => {
+      void queue.waitForTurn(['a'], NEVER).then((turn) => {
         order.push(name);
         turn?.leave();
       });
     await tick();
-    expect([order, queue.enterNow(['a'])]).toEqual([[], undefined]);
+    expect([order, queue.tryTakeTurn(['a'])]).toEqual([[], undefined]);
     first?.leave();
     first?.leave();
     await tick();
@@ -24,19 +24,19 @@ describe('the in-process queue of callers', () => {
 
   it("doesn't block callers that want other resources", async () => {
     const queue = new LocalQueue();
-    queue.enterNow(['a']);
-    expect(queue.enterNow(['b'])).toBeDefined();
-    expect(queue.enterNow(['a', 'c'])).toBeUndefined();
-    expect(queue.enterNow(['c'])).toBeDefined();
+    queue.tryTakeTurn(['a']);
+    expect(queue.tryTakeTurn(['b'])).toBeDefined();
+    expect(queue.tryTakeTurn(['a', 'c'])).toBeUndefined();
+    expect(queue.tryTakeTurn(['c'])).toBeDefined();
   });
 
   it('removes a caller that gives up from every queue that it is in', async () => {
     const queue = new LocalQueue();
-    const first = queue.enterNow(['b']);
+    const first = queue.tryTakeTurn(['b']);
     let giveUp = () => {};
     const stop = new Promise<void>((resolve) => (giveUp = resolve));
-    const impatient = queue.enter(['a', 'b'], stop);
-    const patient = queue.enter(['a'], NEVER);
+    const impatient = queue.waitForTurn(['a', 'b'], stop);
+    const patient = queue.waitForTurn(['a'], NEVER);
     giveUp();
     expect(await impatient).toBeUndefined();
     (await patient)?.leave();
@@ -46,10 +46,10 @@ describe('the in-process queue of callers', () => {
 
   it('ends up empty if a caller gives up at the moment that its turn comes', async () => {
     const queue = new LocalQueue();
-    const first = queue.enterNow(['a']);
+    const first = queue.tryTakeTurn(['a']);
     let giveUp = () => {};
     const stop = new Promise<void>((resolve) => (giveUp = resolve));
-    const waiting = queue.enter(['a'], stop);
+    const waiting = queue.waitForTurn(['a'], stop);
     first?.leave();
     giveUp();
     (await waiting)?.leave();
@@ -60,7 +60,7 @@ describe('the in-process queue of callers', () => {
     const queue = new LocalQueue();
     const served: string[] = [];
     const want = async (...resources: string[]) => {
-      const turn = queue.enterNow(resources) ?? (await queue.enter(resources, NEVER));
+      const turn = queue.tryTakeTurn(resources) ?? (await queue.waitForTurn(resources, NEVER));
       await tick();
       served.push(resources.join(''));
       turn?.leave();

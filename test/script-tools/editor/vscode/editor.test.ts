@@ -126,8 +126,8 @@ describe('debugging with F5', () => {
         },
       },
     } as unknown as VsCodeApi;
-    const namesOf = async () => 'stock , count';
-    registerDebugger(code, { memory: memory as unknown as Memento, namesOf });
+    const parameterNamesOf = async () => 'stock , count';
+    registerDebugger(code, { workspaceState: memory as unknown as Memento, parameterNamesOf });
     const first = await provider?.resolveDebugConfiguration?.(undefined, given as DebugConfiguration);
     const configuration = await provider?.resolveDebugConfigurationWithSubstitutedVariables?.(
       undefined,

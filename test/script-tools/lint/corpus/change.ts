@@ -62,7 +62,7 @@ export function replaceArguments(
 
 /** Returns the operator that has this expression as an operand. */
 export function operatorAt(s: ParsedScript, e: Expression): string {
-  const around = s.uses.around(e);
+  const around = s.uses.parentOf(e);
   return around !== undefined && 'operator' in around ? around.operator : '';
 }
 
@@ -71,16 +71,16 @@ export function operatorAt(s: ParsedScript, e: Expression): string {
  * had forgotten it.
  */
 export function assumeOutcome(s: ParsedScript, test: Expression, outcome: boolean): Replacement {
-  const around = s.uses.around(test);
+  const around = s.uses.parentOf(test);
   if (around?.kind === 'unary' && around.operator === 'not') return assumeOutcome(s, around, !outcome);
-  const statement = around?.kind === undefined ? s.uses.around(around) : undefined;
-  const isAlone = statement?.kind === 'if' && statement.clauses.length === 1 && !statement.otherwise;
+  const statement = around?.kind === undefined ? s.uses.parentOf(around) : undefined;
+  const isAlone = statement?.kind === 'if' && statement.clauses.length === 1 && !statement.elseBlock;
   return isAlone && !outcome ? [s.spanAt(statement.at), ''] : [test, String(outcome)];
 }
 
 /** Removes the check that a value exists, if this use of the value is such a check. */
 export function removeExistenceCheck(s: ParsedScript, e: Expression): readonly Replacement[] {
-  const around = s.uses.around(e);
+  const around = s.uses.parentOf(e);
   if (around === undefined) return [];
   if ('condition' in around || operatorAt(s, e) === 'not') return [assumeOutcome(s, e, true)];
   if (around.kind !== 'binary' || around.left !== e) return operatorAt(s, e) === 'and' ? [[e, 'true']] : [];
@@ -99,7 +99,7 @@ export function misspelt(word: string, at: number): string {
   return word.slice(0, i) + [a === b ? a : b + a, b, a + a + b][at % 3] + word.slice(i + 2);
 }
 
-export const isStatement = (s: ParsedScript, call: Call): boolean => 'call' in (s.uses.around(call) ?? {});
+export const isStatement = (s: ParsedScript, call: Call): boolean => 'call' in (s.uses.parentOf(call) ?? {});
 
 /** Returns the index of an option among a call's arguments, or -1. */
 export const indexOfOption = (words: readonly string[], option: RegExp): number =>

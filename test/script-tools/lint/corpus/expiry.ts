@@ -164,7 +164,7 @@ function withoutExpire(s: ParsedScript, request: Request): Change | false {
       block.statements.length === 1 &&
       statement?.kind === 'if' &&
       statement.clauses.length === 1 &&
-      !statement.otherwise &&
+      !statement.elseBlock &&
       !isIn(s.span(request.call), s.spanAt(statement.at));
     return [isAll ? s.spanAt(statement.at) : call, ''];
   });

@@ -1,7 +1,7 @@
 /** The files in which a script is linted: a Lua file, its original source file, or a generated source file. */
 
 import type { EmbeddedScript } from '../../../../src/script-tools/project/embedded/embedded-script.ts';
-import { offsetIn } from '../../../../src/script-tools/project/embedded/text.ts';
+import { indexToFileOffset } from '../../../../src/script-tools/project/embedded/text.ts';
 import type { Edit, Span } from './parsed-script.ts';
 
 export interface Host {
@@ -51,19 +51,23 @@ export function generateHost(text: string, [form, before, spell, after]: Form): 
  * Returns a script's original source file, if that contains all of its fragments. Quotes and similar characters are
  * escaped as elsewhere in the same literal.
  */
-export function originalHost({ file: path, pieces }: EmbeddedScript): Host | undefined {
-  const known = pieces.filter((piece) => piece.kind === 'known').filter(({ file }) => file.path === path);
+export function originalHost({ file: path, fragments }: EmbeddedScript): Host | undefined {
+  const known = fragments.filter((piece) => piece.kind === 'known').filter(({ file }) => file.path === path);
   const source = known[0]?.file.source;
-  if (source === undefined || known.length < pieces.length) return undefined;
+  if (source === undefined || known.length < fragments.length) return undefined;
   const characters = known.flatMap((each, piece) =>
-    each.value.split('').map((_, i) => ({ start: offsetIn(each, i), end: offsetIn(each, i + 1), piece })),
+    each.value
+      .split('')
+      .map((_, i) => ({ start: indexToFileOffset(each, i), end: indexToFileOffset(each, i + 1), piece })),
   );
   const spell = (c: string, piece: number): string | undefined => {
     const each = known[piece];
     // In C#, a fragment ends with the first quote of a doubled pair.
     const i = each?.value.slice(0, -1).indexOf(c) ?? -1;
     if (!/['"`\\\r\n{}$#]/.test(c)) return c;
-    return each === undefined || i < 0 ? undefined : source.slice(offsetIn(each, i), offsetIn(each, i + 1));
+    return each === undefined || i < 0
+      ? undefined
+      : source.slice(indexToFileOffset(each, i), indexToFileOffset(each, i + 1));
   };
   return { form: 'own program', path, source, characters, spell };
 }

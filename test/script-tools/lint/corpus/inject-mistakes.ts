@@ -1,9 +1,9 @@
 /** Finds the complete scripts in a repository, injects one mistake at a time, and runs the linter on the result. */
 import { readFileSync } from 'node:fs';
 import { fromText, toText } from '../../../../src/base/bytes.ts';
-import { includedBy, readExpanded } from '../../../../src/embedded/scripting/include/expand.ts';
+import { parseIncludeLine, readExpanded } from '../../../../src/embedded/scripting/include/expand.ts';
 import type { Rule, RuleName } from '../../../../src/script-tools/lint/diagnostic/rule.ts';
-import { type ScriptLinter, scriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import { createScriptLinter, type ScriptLinter } from '../../../../src/script-tools/lint/lint.ts';
 import { RULES } from '../../../../src/script-tools/lint/rule-table.ts';
 import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals.ts';
 import { checkFiles } from '../../../../src/script-tools/project/check/check-files.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
 import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
 import { SourceFile } from '../../../../src/script-tools/project/embedded/text.ts';
-import { decodeText, readAsText } from '../../../../src/script-tools/project/file/read-text.ts';
+import { decodeText, decodeToString } from '../../../../src/script-tools/project/file/read-text.ts';
 import type { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { LuaError } from '../../../../src/vm/index.ts';
 import type { Change, MistakeKind } from './change.ts';
@@ -59,14 +59,16 @@ export async function scriptsIn(files: readonly string[]): Promise<readonly Scri
   const wholes = await Promise.all(
     paths.map(async (path) => ({ path, ...(await readExpanded(path, read)) })),
   );
-  const parts = new Set(wholes.flatMap(({ included }) => [...included]));
+  const parts = new Set(wholes.flatMap(({ includedFiles }) => [...includedFiles]));
   const lua = wholes
     .filter(({ path }) => !parts.has(path))
     .map(({ path, text }) => {
       const lines = toText(text).split('\n');
-      return { path, text: lines.filter((line) => includedBy(path, line) === undefined).join('\n') };
+      return { path, text: lines.filter((line) => parseIncludeLine(path, line) === undefined).join('\n') };
     });
-  const sources = new Map(files.filter(isSourceFile).map((path) => [path, readAsText(readFileSync(path))]));
+  const sources = new Map(
+    files.filter(isSourceFile).map((path) => [path, decodeToString(readFileSync(path))]),
+  );
   const strings = readEmbeddedScripts(sources, new SourceModules('.')).filter(
     ({ unknown }) => unknown.length === 0,
   );
@@ -87,7 +89,7 @@ export class MistakeInjector {
     Object.fromEntries(
       (Object.keys(RULES) as RuleName[]).filter(isOptIn).map((name) => [name, 'warning' as const]),
     ),
-  ].map((rules) => scriptLinter({ rules }));
+  ].map((rules) => createScriptLinter({ rules }));
   /** The scripts seen in all repositories so far, without whitespace. */
   readonly #seen = new Set<string>();
 
@@ -117,10 +119,12 @@ export class MistakeInjector {
       const own = random.fork(kind.name);
       const places = scripts
         .flatMap(({ script, parsed }) =>
-          kind.changes(parsed).flatMap((change) => (change ? [{ script, change, rank: own.unit() }] : [])),
+          kind
+            .changes(parsed)
+            .flatMap((change) => (change ? [{ script, change, rank: own.nextFloat() }] : [])),
         )
         .sort((a, b) => a.rank - b.rank);
-      const [taken, firstForm] = [new Set<string>(), own.whole(0, STRINGS.length - 1)];
+      const [taken, firstForm] = [new Set<string>(), own.nextInt(0, STRINGS.length - 1)];
       for (const { script, change } of places) {
         if (taken.size === this.#maxOfAKind) break;
         const { start, end } = change.edits[0] as Edit;
@@ -155,7 +159,7 @@ export class MistakeInjector {
 
   #compiles(text: string): boolean {
     try {
-      this.#vm.read(fromText(text.replace(/^#!/, '--')), '@planted');
+      this.#vm.compileLazily(fromText(text.replace(/^#!/, '--')), '@planted');
       return true;
     } catch (error) {
       if (error instanceof LuaError) return false;
@@ -181,8 +185,8 @@ async function isDetected({ kind, change, host, linter, declared }: Check): Prom
     const file = new SourceFile(host.path, applyEdits(host.source, edits));
     const moved = (at: number): number =>
       edits.reduce((sum, { start, end, text }) => (end <= at ? sum + text.length - (end - start) : sum), at);
-    const { diagnostics } = checkFiles([{ path: file.path, isNamed: false }], {
-      linters: { for: () => linter },
+    const { diagnostics } = checkFiles([{ path: file.path, isNamedExplicitly: false }], {
+      linters: { linterFor: () => linter },
       textOf: (path) => (path === file.path ? file.source : undefined),
       isDeclaredElsewhere: (name) => declared.has(name),
     });

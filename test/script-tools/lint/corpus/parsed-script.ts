@@ -6,9 +6,9 @@
 import { parseChunk } from '../../../../src/script-tools/lint/syntax/parser.ts';
 import { readTokens, type Token } from '../../../../src/script-tools/lint/syntax/token-list.ts';
 import {
+  type BinaryOperation,
   type Call,
   type Expression,
-  type Operation,
   startOf,
 } from '../../../../src/script-tools/lint/syntax/tree.ts';
 import { TreeIndex } from '../../../../src/script-tools/lint/syntax/variable-use.ts';
@@ -33,7 +33,7 @@ export class ParsedScript {
   readonly tokens: readonly Token[];
   readonly uses: TreeIndex;
   readonly calls: readonly Call[];
-  readonly operations: readonly Operation[];
+  readonly operations: readonly BinaryOperation[];
   readonly #requests = new Map<unknown, Request>();
   /** Maps an offset to its token's index, and an opening bracket or block to the index of its closing token. */
   readonly #indices = new Map<number, number>();
@@ -117,8 +117,8 @@ export class ParsedScript {
    * Returns the uses of a value: the expression itself, or every reference to its variable if that is never reassigned.
    */
   usesOf(e: Expression): readonly Expression[] {
-    const variable = this.uses.variableFor(e);
-    return variable === undefined ? [e] : this.uses.of(variable);
+    const variable = this.uses.constantInitializedBy(e);
+    return variable === undefined ? [e] : this.uses.usesOf(variable);
   }
 
   #closed(index: number): number {

@@ -119,15 +119,15 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
     rules: ['one-reply'],
     changes: (s) =>
       s.requests(/^(?:h?mget|time|[hsz]?scan|zpopm..|[lz]range\w*)$/).map(({ call }) => {
-        const [around, variable] = [s.uses.around(call), s.uses.variableWith(call)];
+        const [around, variable] = [s.uses.parentOf(call), s.uses.variableInitializedBy(call)];
         if (
-          variable?.initial === call &&
+          variable?.initializer === call &&
           around?.kind === 'local' &&
           around.values.at(-1) === call &&
           around.variables.at(-1) === variable
         )
           return change(s, [[s.spanAt(variable.at), `${variable.name}, second`]]);
-        const local = s.isCall(around, /^unpack$/) ? s.uses.around(around) : undefined;
+        const local = s.isCall(around, /^unpack$/) ? s.uses.parentOf(around) : undefined;
         const second = local?.kind === 'local' && local.values.length === 1 ? local.variables[1] : undefined;
         return second && change(s, [unwrapped(s, around as Call)], [s.spanAt(second.at)]);
       }),
@@ -194,7 +194,7 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
     // Few scripts use cjson.null, so `if job.parent then` and type checks are candidates too.
     changes: (s) =>
       s.uses.nodes.map((node) => {
-        if (node.kind === 'index' && 'condition' in (s.uses.around(node) ?? {}))
+        if (node.kind === 'index' && 'condition' in (s.uses.parentOf(node) ?? {}))
           return isDecodedJson(s, node) && change(s, [[node, `${s.of(node)} ~= nil`]]);
         if (node.kind !== 'binary' || !/^[=~]=$/.test(node.operator)) return false;
         const { left, operator, right } = node;
@@ -215,8 +215,8 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
     // Checking the result's type distinguishes an error message from a table.
     changes: (s) =>
       s.calls.map((call) => {
-        const [local, variable] = [s.uses.around(call), s.uses.variableFor(call)];
-        if (local?.kind !== 'local' || local.values.length > 1 || !variable?.reads) return false;
+        const [local, variable] = [s.uses.parentOf(call), s.uses.constantInitializedBy(call)];
+        if (local?.kind !== 'local' || local.values.length > 1 || !variable?.readCount) return false;
         if (s.text.includes(`type(${local.variables.at(-1)?.name})`)) return false;
         if (s.isCall(call, /^pcall$/))
           return change(
@@ -261,7 +261,7 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
     changes: (s) =>
       s
         .requests(READS)
-        .map(({ call }) => withoutNilChecks(s, call, (e) => s.isCall(s.uses.around(e), /^cjson\.decode$/))),
+        .map(({ call }) => withoutNilChecks(s, call, (e) => s.isCall(s.uses.parentOf(e), /^cjson\.decode$/))),
   },
 ];
 
@@ -293,13 +293,13 @@ function removeLengthChecks(s: ParsedScript, list: Expression): readonly Replace
  */
 function mayBeEmpty(s: ParsedScript, list: Expression): boolean {
   const variable =
-    list.kind === 'name' && list.variable?.assignments.length === 0 ? list.variable : undefined;
+    list.kind === 'name' && list.variable?.assignmentOffsets.length === 0 ? list.variable : undefined;
   if (removeLengthChecks(s, list).length > 0) return false;
-  if (s.isReply(variable?.initial ?? list, LISTS)) return true;
-  if (variable === undefined || !/^\{\s*\}$/.test(s.of(variable.initial))) return false;
+  if (s.isReply(variable?.initializer ?? list, LISTS)) return true;
+  if (variable === undefined || !/^\{\s*\}$/.test(s.of(variable.initializer))) return false;
   const isAdded = (name: Expression): boolean =>
-    s.isCall(s.uses.around(name), /^table\.insert$/) || s.text.startsWith('[#', s.span(name).end);
-  const [added, shared] = [s.uses.of(variable).filter(isAdded), new Set(s.uses.ancestorsOf(list))];
+    s.isCall(s.uses.parentOf(name), /^table\.insert$/) || s.text.startsWith('[#', s.span(name).end);
+  const [added, shared] = [s.uses.usesOf(variable).filter(isAdded), new Set(s.uses.ancestorsOf(list))];
   return (
     added.length > 0 &&
     added.every((name) =>
@@ -311,11 +311,11 @@ function mayBeEmpty(s: ParsedScript, list: Expression): boolean {
 /** Returns the ARGV elements and JSON fields that are named like an ID and are used in a Redis call or a string. */
 function sentIds(s: ParsedScript): readonly Expression[] {
   const isSent = (e: Expression): boolean =>
-    operatorAt(s, e) === '..' || s.isReply(s.uses.around(e) as Expression, /./);
+    operatorAt(s, e) === '..' || s.isReply(s.uses.parentOf(e) as Expression, /./);
   return s.uses.nodes.filter(
     (e): e is Expression =>
       e.kind === 'index' &&
-      ID.test(s.uses.variableFor(e)?.name ?? s.of(e.key)) &&
+      ID.test(s.uses.constantInitializedBy(e)?.name ?? s.of(e.key)) &&
       (s.of(e.object) === 'ARGV' || isDecodedJson(s, e)) &&
       s.usesOf(e).some(isSent),
   );
@@ -330,7 +330,7 @@ function withoutNilChecks(
   const [uses, removed]: [Expression[], Replacement[]] = [[], []];
   const follow = (value: Expression): void => {
     for (const use of s.usesOf(value)) {
-      const around = s.uses.around(use) as Expression;
+      const around = s.uses.parentOf(use) as Expression;
       uses.push(use);
       removed.push(...removeExistenceCheck(s, use));
       const isDefault = around.kind === 'binary' && around.operator === 'or' && around.left === use;
@@ -342,7 +342,7 @@ function withoutNilChecks(
   if (uses.some((use) => operatorAt(s, use) === '==' && removeExistenceCheck(s, use).length === 0))
     return false;
   const isOpen = uses.some(
-    (use) => s.uses.around(use)?.kind === 'local' || s.isCall(s.uses.around(use), /^(?:type|assert)$/),
+    (use) => s.uses.parentOf(use)?.kind === 'local' || s.isCall(s.uses.parentOf(use), /^(?:type|assert)$/),
   );
   const left = uses.filter(
     (use) => isNeeded(use) && !removed.some(([part, text]) => text === '' && isIn(s.span(use), s.span(part))),
@@ -354,7 +354,7 @@ function withoutNilChecks(
       s,
       removed,
       uses
-        .map((use) => s.uses.around(use) as Expression)
+        .map((use) => s.uses.parentOf(use) as Expression)
         .filter((e) => /^(?:binary|call)$/.test(e.kind) && !('call' in e)),
     )
   );

@@ -149,7 +149,7 @@ export const TYPOS: readonly MistakeKind[] = [
         .requests(READS)
         .flatMap(({ call }) => s.usesOf(call))
         .map((use) => {
-          const test = s.uses.around(use) as Expression;
+          const test = s.uses.parentOf(use) as Expression;
           if (test.kind === 'unary' && test.operator === 'not')
             return operatorAt(s, test) === '' && change(s, [[test, `${s.of(use)} == nil`]]);
           return (
@@ -181,7 +181,7 @@ export const TYPOS: readonly MistakeKind[] = [
       s.operations.map((test) => {
         const isAsked = s.origins(test.left).some((e) => s.isReply(e, /^(?:h?exists|sismember)$/));
         const isCondition =
-          'condition' in (s.uses.around(test) ?? {}) || /^(?:and|or)$/.test(operatorAt(s, test));
+          'condition' in (s.uses.parentOf(test) ?? {}) || /^(?:and|or)$/.test(operatorAt(s, test));
         const outcome = ['== 1', '~= 0', '> 0', '== 0', '~= 1'].indexOf(
           `${test.operator} ${s.of(test.right)}`,
         );
@@ -217,7 +217,7 @@ export const TYPOS: readonly MistakeKind[] = [
             change(s, [[call, `${s.of(call.callee)}('HGETALL', ${words[0]})[${words[1]}]`]])
           );
         return s.usesOf(call).map((use) => {
-          const element = s.uses.around(use);
+          const element = s.uses.parentOf(use);
           const field = element?.kind === 'index' ? args[Number(s.of(element.key))] : undefined;
           return (
             element?.kind === 'index' &&
@@ -231,7 +231,7 @@ export const TYPOS: readonly MistakeKind[] = [
 
 /** Returns the comparison that uses a value, if it needs a number: an ordering, or a comparison with a number. */
 function comparedAsNumber(s: ParsedScript, e: Expression): readonly Expression[] {
-  const test = s.uses.around(e);
+  const test = s.uses.parentOf(e);
   if (test?.kind !== 'binary') return [];
   const hasNumber = test.left.kind === 'number' || test.right.kind === 'number';
   return /^[<>]/.test(test.operator) || (/^[=~]=$/.test(test.operator) && hasNumber) ? [test] : [];

@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { fromText } from '../../../../src/base/bytes.ts';
 import { mapFix } from '../../../../src/script-tools/lint/diagnostic/fix.ts';
 import { nameCompletions } from '../../../../src/script-tools/lint/editor/name.ts';
-import { outlineOf } from '../../../../src/script-tools/lint/editor/outline.ts';
+import { findNameUses } from '../../../../src/script-tools/lint/editor/outline.ts';
 import { requestAt } from '../../../../src/script-tools/lint/editor/request.ts';
-import { lintScript, scriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import { createScriptLinter, lintScript } from '../../../../src/script-tools/lint/lint.ts';
 import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals.ts';
-import { typeText } from '../../../../src/script-tools/lint/value/type-text.ts';
+import { formatType } from '../../../../src/script-tools/lint/value/type-text.ts';
 
 const sandboxes = makeSandboxes();
 
@@ -28,7 +28,7 @@ it.each([
   ],
 ])('infers variable types in the possibly incomplete script %j: %s', (source, ...names) => {
   expect(
-    outlineOf(source, sandboxes).map(({ variable, value }) => `${variable.name}: ${typeText(value)}`),
+    findNameUses(source, sandboxes).map(({ variable, value }) => `${variable.name}: ${formatType(value)}`),
   ).toEqual(names);
 });
 
@@ -44,7 +44,7 @@ it.each<[marked: string, index: number | undefined, ...words: (string | undefine
 ])('in %j, the index of the Redis call argument under the cursor is %s', (marked, index, ...words) => {
   const found = requestAt(marked.replace('¦', ''), marked.indexOf('¦'));
   expect(found?.index).toBe(index);
-  expect(found?.words.map(({ text }) => text) ?? []).toEqual(words);
+  expect(found?.args.map(({ text }) => text) ?? []).toEqual(words);
 });
 
 describe('a quick fix removes its diagnostic', () => {
@@ -81,7 +81,7 @@ describe('a quick fix removes its diagnostic', () => {
       "for _, x in ipairs(redis.call('LRANGE', KEYS[1], 0, 9)) do redis.call('DEL', x) end",
     ],
   ])('when applied to the script %s', (source, fixed) => {
-    const [diagnostic] = scriptLinter({})(fromText(source));
+    const [diagnostic] = createScriptLinter({})(fromText(source));
     const fix = diagnostic?.fix && mapFix(diagnostic.fix, ({ column }) => column - 1);
     const edits = [...(fix?.edits ?? [])].reverse();
     expect(
@@ -105,9 +105,9 @@ return #KEYS`;
     fc.property(fc.nat(whole.length), fc.constantFrom('', "'", '(', '{', 'end ', '=', '[['), (cut, more) => {
       const source = whole.slice(0, cut) + more;
       expect(
-        outlineOf(source, sandboxes).every(({ at, variable }) => source.startsWith(variable.name, at)),
+        findNameUses(source, sandboxes).every(({ at, variable }) => source.startsWith(variable.name, at)),
       ).toBe(true);
-      nameCompletions(source, sandboxes.script);
+      nameCompletions(source, sandboxes.scriptGlobals);
       requestAt(source, source.length);
       const found = lintScript(source).map(({ rule }) => rule);
       expect(found.includes('syntax') ? found : []).toHaveLength(found.includes('syntax') ? 1 : 0);

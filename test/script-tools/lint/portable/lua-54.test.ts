@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { fromText } from '../../../../src/base/bytes.ts';
-import { scriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import { createScriptLinter } from '../../../../src/script-tools/lint/lint.ts';
 
-const lint = scriptLinter({ target: 'dragonfly' });
+const lint = createScriptLinter({ target: 'dragonfly' });
 
 /** Returns the script's result as a string, or undefined if it fails. */
 function runOn(interpreter: string, script: string): string | undefined {
@@ -47,7 +47,7 @@ it.each(CASES)(
 );
 
 it('reports nothing for a target that runs Lua 5.1', () => {
-  expect(scriptLinter({ target: 'cluster' })(fromText('return math.max(1, ARGV[1])'))).toEqual([]);
+  expect(createScriptLinter({ target: 'cluster' })(fromText('return math.max(1, ARGV[1])'))).toEqual([]);
 });
 
 const isInstalled = ['lua5.1', 'lua5.4'].every((name) => runOn(name, 'return 1') === '1');

@@ -34,7 +34,7 @@ describe.skipIf(!oracleAvailable)('playground examples (needs redis-server)', ()
     async (_id, example) => {
       const input = { ...example, functionName: '', server: '', nowMs: 1e12 };
       const run = await new Workbench().run(input, async () => true);
-      expect(run.dataErrors).toEqual([]);
+      expect(run.setupErrors).toEqual([]);
       expect(run.reply).toBe(await replyOfServer(example));
     },
   );

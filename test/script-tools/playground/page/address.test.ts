@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
+  decodeLink,
   encodeLink,
   type LinkState,
-  openLink,
 } from '../../../../src/script-tools/playground/page/address.ts';
 
 const SERVERS = ['', 'valkey-9.1'];
@@ -24,14 +24,14 @@ describe('a playground share link', () => {
   it('encodes the whole state in at most about 400 characters', async () => {
     const link = await encodeLink(SAVED);
     expect(link).toMatch(/^#1\.[\w-]{100,400}$/);
-    expect(await openLink(link, SERVERS)).toEqual({ saved: SAVED });
+    expect(await decodeLink(link, SERVERS)).toEqual({ state: SAVED });
   });
 
   it('from a newer version restores the supported fields and shows a warning', async () => {
     const newer = { ...SAVED, server: 'redis-12.0', clients: [1], step: 'last' } as never;
     const link = (await encodeLink(newer)).replace('#1.', '#2.');
-    expect(await openLink(link, SERVERS)).toEqual({
-      saved: { ...SAVED, server: '', step: undefined },
+    expect(await decodeLink(link, SERVERS)).toEqual({
+      state: { ...SAVED, server: '', step: undefined },
       problem: expect.stringMatching(/newer version/),
     });
   });
@@ -42,6 +42,6 @@ describe('a playground share link', () => {
     ['missing its script', async () => encodeLink({ keys: 'a' } as never), /broken/],
     ['in an unknown encoding', async () => '#7.AAAA', /newer version/],
   ])('returns an error message instead of a state when it is %s', async (_title, link, problem) => {
-    expect(await openLink(await link(), SERVERS)).toEqual({ problem: expect.stringMatching(problem) });
+    expect(await decodeLink(await link(), SERVERS)).toEqual({ problem: expect.stringMatching(problem) });
   });
 });

@@ -17,7 +17,7 @@ function diagnosticsFor(path: string, cliOptions: LintOptions = {}): readonly st
   // The configuration file is also found from subdirectories.
   const linters = new Linters(cliOptions, join(directory, 'src'));
   return linters
-    .for(join(directory, path))(source)
+    .linterFor(join(directory, path))(source)
     .map(({ severity, rule }) => `${severity} ${rule}`);
 }
 

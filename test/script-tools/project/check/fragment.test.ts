@@ -4,21 +4,25 @@
  */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { expect, it } from 'vitest';
-import { type LintOptions, type ScriptLinter, scriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import {
+  createScriptLinter,
+  type LintOptions,
+  type ScriptLinter,
+} from '../../../../src/script-tools/lint/lint.ts';
 import { checkFiles } from '../../../../src/script-tools/project/check/check-files.ts';
 
 type Files = Readonly<Record<string, string>>;
 
 async function check(files: Files, options: LintOptions = {}): Promise<readonly string[]> {
-  const lint = scriptLinter(options);
+  const lint = createScriptLinter(options);
   const wordless: ScriptLinter = (source, context) =>
     lint(source, {
       ...context,
       revise: (found) => context?.revise?.(found.map((each) => ({ ...each, message: 'x' }))) ?? found,
     });
-  const paths = Object.keys(files).map((path) => ({ path, isNamed: false }));
+  const paths = Object.keys(files).map((path) => ({ path, isNamedExplicitly: false }));
   const { diagnostics } = checkFiles(paths, {
-    linters: { for: () => wordless },
+    linters: { linterFor: () => wordless },
     textOf: (path) => files[path],
   });
   return diagnostics.map(({ file, line, rule }) => `${file}:${line} ${rule}`);

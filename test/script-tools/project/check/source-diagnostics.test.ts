@@ -1,24 +1,24 @@
 /** Diagnostics for scripts embedded in source files, as `line:column rule`. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { describe, expect, it } from 'vitest';
-import { scriptLinter } from '../../../../src/script-tools/lint/lint.ts';
-import { Fragments } from '../../../../src/script-tools/project/check/fragment.ts';
+import { createScriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import { FragmentAnalyzer } from '../../../../src/script-tools/project/check/fragment.ts';
 import { SourceLinter } from '../../../../src/script-tools/project/check/source-diagnostics.ts';
 import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
 import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
 
-const linter = scriptLinter({});
+const linter = createScriptLinter({});
 
 function lint(source: string): { readonly found: readonly string[]; readonly unjudged: readonly string[] } {
   const programs = new SourceModules('.');
   const scripts = readEmbeddedScripts(new Map([['a.ts', source]]), programs);
-  const fragments = new Fragments({
+  const fragments = new FragmentAnalyzer({
     texts: scripts,
-    loose: scripts,
+    prependableTexts: scripts,
     sources: [],
     isDeclaredByOtherHeader: () => false,
     hasLoader: () => true,
-    mayServe: () => true,
+    mayBeJoinedTo: () => true,
   });
   const { diagnostics } = new SourceLinter(() => linter, { programs, fragments }).lint(scripts);
   const findings = diagnostics.filter(({ rule }) => rule !== 'not-checked');

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { readSpan, SourceFile } from '../../../../src/script-tools/project/embedded/text.ts';
+import { decodeStringLiteral, SourceFile } from '../../../../src/script-tools/project/embedded/text.ts';
 import {
   readTokens,
   type StringToken,
@@ -27,7 +27,7 @@ function ourStrings(source: string): ReadonlyMap<number, string> {
   return new Map(
     stringsIn(readTokens(source)).map(({ start, parts }) => [
       start,
-      parts.map((part) => (isTokens(part) ? 'HOLE' : readSpan(file, part, false).value)).join(''),
+      parts.map((part) => (isTokens(part) ? 'HOLE' : decodeStringLiteral(file, part, false).value)).join(''),
     ]),
   );
 }
@@ -71,5 +71,5 @@ it.each<[title: string, source: string, value: string, offsets: readonly number[
   ['a CRLF line ending', '`a\r\nb`', 'a\nb', [1, 2, 4, 5]],
 ])('maps each character to its source offset in a string with %s', (_title, source, value, offsets) => {
   const span = { start: 1, end: source.length - 1 };
-  expect(readSpan(new SourceFile('a.ts', source), span, false)).toMatchObject({ value, offsets });
+  expect(decodeStringLiteral(new SourceFile('a.ts', source), span, false)).toMatchObject({ value, offsets });
 });

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Level } from '../../../../src/test-tools/lab/adapter/adapter.ts';
 import { LIBRARIES, libraryOf } from '../../../../src/test-tools/lab/adapter/library.ts';
-import { retriesWithin } from '../../../../src/test-tools/lab/adapter/retry-interval.ts';
+import { planRetries } from '../../../../src/test-tools/lab/adapter/retry-interval.ts';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { type History, hashHistory } from '../../../../src/test-tools/lab/history/history.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
@@ -71,10 +71,10 @@ describe('looking up a lock library by name', () => {
   });
 });
 
-describe('retriesWithin', () => {
+describe('planRetries', () => {
   it('fits as many retries as possible into the wait time, at the default interval or a shorter one', () => {
-    expect(retriesWithin(10_000)).toEqual({ delayMs: 200, tries: 50 });
-    expect(retriesWithin(200)).toEqual({ delayMs: 25, tries: 8 });
-    expect(retriesWithin(0)).toEqual({ delayMs: 5, tries: 0 });
+    expect(planRetries(10_000)).toEqual({ delayMs: 200, tries: 50 });
+    expect(planRetries(200)).toEqual({ delayMs: 25, tries: 8 });
+    expect(planRetries(0)).toEqual({ delayMs: 5, tries: 0 });
   });
 });

@@ -235,7 +235,7 @@ describe('each checker agrees with a brute-force definition of its guarantee', (
   it.each(Object.entries(REFERENCE_CHECKS))(
     'on random histories, for the %s guarantee',
     (promise, isBroken) => {
-      const checker = CHECKERS.find((one) => one.promise === promise);
+      const checker = CHECKERS.find((one) => one.guarantee === promise);
       let broken = 0;
       fc.assert(
         fc.property(historyArbitrary, (history) => {
@@ -248,7 +248,7 @@ describe('each checker agrees with a brute-force definition of its guarantee', (
           );
           if (expected) broken++;
           const facts = readFacts(history);
-          const found = checker?.isMade(facts) ? [...checker.find(facts)] : [];
+          const found = checker?.appliesTo(facts) ? [...checker.findViolations(facts)] : [];
           expect(found.length > 0, found[0]?.sentence).toBe(expected);
         }),
         { numRuns: RUNS, seed: 20261126 },

@@ -474,9 +474,9 @@ const ROWS: readonly Row[] = [
 ];
 
 function violationMessages(promise: PromiseName, events: Row[2]): readonly string[] {
-  const checker = CHECKERS.find((one) => one.promise === promise);
+  const checker = CHECKERS.find((one) => one.guarantee === promise);
   const facts = readFacts(script(events, { promises: ALL_GUARANTEES }));
-  return checker?.isMade(facts) ? [...checker.find(facts)].map(({ sentence }) => sentence) : [];
+  return checker?.appliesTo(facts) ? [...checker.findViolations(facts)].map(({ sentence }) => sentence) : [];
 }
 
 describe.each([...new Set(ROWS.map(([promise]) => promise))])('the %s guarantee', (promise) => {

@@ -105,7 +105,7 @@ function hasValidOrdering(all: readonly Step[]): boolean {
     left.some((step) => {
       const rest = left.filter((other) => other !== step);
       const freeAt = (atUs: number) => holder === undefined || holder.untilUs <= atUs;
-      for (let atUs = Math.max(nowUs, step.askedUs); atUs <= step.fromUs; atUs++) {
+      for (let atUs = Math.max(nowUs, step.requestedAtUs); atUs <= step.fromUs; atUs++) {
         const { token: own } = step.hold.granted;
         if (!step.isGrant && holder?.hold === step.hold && place(rest, atUs, step, token)) return true;
         const rises = own === undefined || own > token;

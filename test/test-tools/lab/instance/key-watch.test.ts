@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { Recorder } from '../../../../src/test-tools/lab/history/recorder.ts';
-import { KeyWatch, type KeyWatchTools } from '../../../../src/test-tools/lab/instance/key-watch.ts';
-import { clocksOf, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
+import { KeyWatch, type KeyWatchContext } from '../../../../src/test-tools/lab/instance/key-watch.ts';
+import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 /** Returns the events for these writes, until the keys have expired. `clients` names each writer, by default c1. */
 async function historyOf(
   writes: readonly (readonly string[])[],
-  readers: Pick<KeyWatchTools, 'readLock' | 'readReader'>,
+  readers: Pick<KeyWatchContext, 'parseLockKey' | 'readReader'>,
   clients: readonly string[] = [],
 ): Promise<readonly unknown[]> {
   const chance = new SeededRandom(3);
   const timeline = new Timeline(chance.fork('ties'));
   const recorder = new Recorder(timeline, { recordsMessages: false });
-  const clocks = clocksOf({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
+  const clocks = createClocks({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
   const machine = new Machine(timeline, 'i1', { chance, clocks });
   const watch = new KeyWatch(machine, { timeline, recorder, ...readers });
   for (const [index, argv] of writes.entries())
-    watch.read([{ argv }] as never, { client: clients[index] ?? 'c1', op: 1 }, 'key-released');
-  await drive(timeline, { untilUs: 40_000 });
-  return recorder.historyOf(undefined as never).events.map(({ kind, at }) => [kind, at]);
+    watch.processWrites([{ argv }] as never, { client: clients[index] ?? 'c1', op: 1 }, 'key-released');
+  await runTimeline(timeline, { untilUs: 40_000 });
+  return recorder.buildHistory(undefined as never).events.map(({ kind, at }) => [kind, at]);
 }
 
 /**
@@ -34,7 +34,7 @@ it("records a read lock's holder with two entries as expired only when the last 
     ['ZADD', 'r1', '30', 'second'],
   ];
   const readReader = (resource: string, holder: string) => ({ resource, holder });
-  expect(await historyOf(writes, { readLock: () => undefined, readReader })).toEqual([
+  expect(await historyOf(writes, { parseLockKey: () => undefined, readReader })).toEqual([
     ['key-granted', 0],
     ['key-granted', 0],
     ['key-expired', 30_000],
@@ -46,8 +46,8 @@ it("records an owner's key as released when another client overwrites it", async
     ['SET', 'r1', 'first', 'PXAT', '9'],
     ['SET', 'r1', 'second', 'PXAT', '29'],
   ];
-  const readLock = (resource: string, holder: string) => ({ resource, holder });
-  expect(await historyOf(writes, { readLock }, ['c1', 'c2'])).toEqual([
+  const parseLockKey = (resource: string, holder: string) => ({ resource, holder });
+  expect(await historyOf(writes, { parseLockKey }, ['c1', 'c2'])).toEqual([
     ['key-granted', 0],
     ['key-released', 0],
     ['key-granted', 0],
@@ -58,10 +58,10 @@ it("records an owner's key as released when another client overwrites it", async
 describe('an owner with two permits of one semaphore', () => {
   const older = ['SET', 'lock:permit:0:{api}', 'me|1', 'PXAT', '9'];
   const newer = ['SET', 'lock:permit:1:{api}', 'me|2', 'PXAT', '29'];
-  const readLock = (_: string, value: string) => ({ resource: 'api', holder: value.slice(0, 2) });
+  const parseLockKey = (_: string, value: string) => ({ resource: 'api', holder: value.slice(0, 2) });
 
   it('is recorded as expired when the last permit expires', async () => {
-    expect(await historyOf([older, newer], { readLock })).toEqual([
+    expect(await historyOf([older, newer], { parseLockKey })).toEqual([
       ['key-granted', 0],
       ['key-granted', 0],
       ['key-expired', 30_000],
@@ -69,7 +69,7 @@ describe('an owner with two permits of one semaphore', () => {
   });
 
   it('is still recorded as an owner after one permit is released', async () => {
-    expect(await historyOf([older, newer, ['DEL', 'lock:permit:0:{api}']], { readLock })).toEqual([
+    expect(await historyOf([older, newer, ['DEL', 'lock:permit:0:{api}']], { parseLockKey })).toEqual([
       ['key-granted', 0],
       ['key-granted', 0],
       ['key-expired', 30_000],

@@ -4,10 +4,10 @@ import { Recorder } from '../../../../src/test-tools/lab/history/recorder.ts';
 import type { DataLoss } from '../../../../src/test-tools/lab/instance/deployment.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { Server } from '../../../../src/test-tools/lab/instance/server.ts';
-import { clocksOf, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 const READER = { client: 'c2', op: 1 };
 
@@ -15,21 +15,23 @@ function setUp() {
   const chance = new SeededRandom(3);
   const timeline = new Timeline(chance.fork('ties'));
   const recorder = new Recorder(timeline, { recordsMessages: false });
-  const clocks = clocksOf({ wallUs: 1_000_000, monotonicUs: 0, driftPpm: 0 });
+  const clocks = createClocks({ wallUs: 1_000_000, monotonicUs: 0, driftPpm: 0 });
   const machine = new Machine(timeline, 'i1', { chance, clocks });
-  const readLock = (key: string, holder: string) => ({ resource: key, holder });
+  const parseLockKey = (key: string, holder: string) => ({ resource: key, holder });
   const server = new Server(machine, {
     timeline,
     recorder,
-    readLock,
-    recoveries: Number.POSITIVE_INFINITY,
+    parseLockKey,
+    plannedRecoveryCount: Number.POSITIVE_INFINITY,
     pool: new EnginePool(),
   });
   const set = (key: string, ...options: (string | number)[]) =>
-    server.serve({ client: 'c1', op: 4 }, (engine) => engine.call('SET', key, `value of ${key}`, ...options));
-  const wait = (ms: number) => drive(timeline, { untilUs: timeline.nowUs + ms * 1000 });
+    server.runOnMaster({ client: 'c1', op: 4 }, (engine) =>
+      engine.call('SET', key, `value of ${key}`, ...options),
+    );
+  const wait = (ms: number) => runTimeline(timeline, { untilUs: timeline.nowUs + ms * 1000 });
   const history = () =>
-    recorder.historyOf(undefined as never).events.map(({ at, ...event }) => ({ at, ...event }));
+    recorder.buildHistory(undefined as never).events.map(({ at, ...event }) => ({ at, ...event }));
   return { server, machine, set, wait, history };
 }
 
@@ -47,14 +49,16 @@ describe('a simulated Redis instance', () => {
     server.crash();
     expect(() => set('while down')).toThrow('ECONNREFUSED');
     server.back(loss);
-    expect(server.serve(READER, (engine) => (engine.call('KEYS', '*') as string[]).sort())).toEqual(keys);
+    expect(server.runOnMaster(READER, (engine) => (engine.call('KEYS', '*') as string[]).sort())).toEqual(
+      keys,
+    );
   });
 
   it('restores a key with its extended TTL after a crash', async () => {
     const { server, set, wait } = setUp();
     set('a', 'PX', 100);
     await wait(50);
-    server.serve(READER, (engine) => engine.call('PEXPIRE', 'a', 1_000));
+    server.runOnMaster(READER, (engine) => engine.call('PEXPIRE', 'a', 1_000));
     await wait(200);
     server.crash();
     server.back('nothing');
@@ -93,7 +97,7 @@ describe('a simulated Redis instance', () => {
   it('expires keys early when its wall clock jumps forward', async () => {
     const { machine, set, wait, history } = setUp();
     set('a', 'PX', 1_000);
-    machine.stepWall(2_000_000);
+    machine.stepWallClock(2_000_000);
     await wait(10);
     expect(history().map(({ at, kind }) => [at, kind])).toEqual([
       [0, 'key-granted'],
@@ -106,7 +110,7 @@ describe('a simulated Redis instance', () => {
     set('a');
     server.evict();
     set('b');
-    server.serve({ client: 'c1', op: 5 }, (engine) => engine.call('DEL', 'b'));
+    server.runOnMaster({ client: 'c1', op: 5 }, (engine) => engine.call('DEL', 'b'));
     set('c');
     server.flush();
     expect(history().filter(({ kind }) => kind !== 'key-granted')).toMatchObject([

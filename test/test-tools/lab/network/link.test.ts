@@ -5,24 +5,24 @@
 import { describe, expect, it } from 'vitest';
 import { Recorder } from '../../../../src/test-tools/lab/history/recorder.ts';
 import { Link } from '../../../../src/test-tools/lab/network/link.ts';
-import { clocksOf, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 function setUp(lossShare = 0, jitterShare = 1) {
   const chance = new SeededRandom(3);
   const timeline = new Timeline(chance.fork('ties'));
   const recorder = new Recorder(timeline, { recordsMessages: false });
   const clock = { wallUs: 0, monotonicUs: 0, driftPpm: 0 };
-  const machine = (name: string) => new Machine(timeline, name, { chance, clocks: clocksOf(clock) });
+  const machine = (name: string) => new Machine(timeline, name, { chance, clocks: createClocks(clock) });
   const ends = { client: machine('c1'), instance: machine('i1') };
   const link = new Link(ends, { leastUs: 100, mostUs: 5_000, lossShare, jitterShare }, { recorder, chance });
   const seen: string[] = [];
   const connection = link.open(() => void seen.push('closed'));
   const send = (word: string) =>
-    connection.send({ way: 'to', text: () => word, deliver: () => void seen.push(word) });
-  const wait = (ms: number) => drive(timeline, { untilUs: timeline.nowUs + ms * 1000 });
+    connection.send({ direction: 'to', describe: () => word, deliver: () => void seen.push(word) });
+  const wait = (ms: number) => runTimeline(timeline, { untilUs: timeline.nowUs + ms * 1000 });
   return { link, connection, seen, send, wait };
 }
 
@@ -64,7 +64,7 @@ describe('a simulated network link', () => {
   it('still delivers in the other direction during a one-way partition', async () => {
     const { link, connection, seen, wait } = setUp();
     link.block('to');
-    connection.send({ way: 'from', text: () => '', deliver: () => void seen.push('answer') });
+    connection.send({ direction: 'from', describe: () => '', deliver: () => void seen.push('answer') });
     await wait(100);
     expect(seen).toEqual(['answer']);
   });
@@ -72,7 +72,7 @@ describe('a simulated network link', () => {
   it('drops replies and reports one close on a reset, but delivers requests that were already sent', async () => {
     const { link, connection, seen, send, wait } = setUp();
     send('a');
-    connection.send({ way: 'from', text: () => '', deliver: () => void seen.push('answer') });
+    connection.send({ direction: 'from', describe: () => '', deliver: () => void seen.push('answer') });
     link.reset();
     send('b');
     connection.afterArrival(() => void seen.push('over'));
@@ -86,7 +86,7 @@ describe('a simulated network link', () => {
     send('a');
     link.reset();
     connection.afterArrival(() => void seen.push('over'));
-    link.drop();
+    link.dropConnections();
     await wait(1_000);
     expect(seen).toEqual(['closed', 'over']);
   });

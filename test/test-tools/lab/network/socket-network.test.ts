@@ -8,10 +8,10 @@ import { Server } from '../../../../src/test-tools/lab/instance/server.ts';
 import { PORT } from '../../../../src/test-tools/lab/instance/single-server.ts';
 import { Link } from '../../../../src/test-tools/lab/network/link.ts';
 import { addressOf, SocketNetwork } from '../../../../src/test-tools/lab/network/socket-network.ts';
-import { clocksOf, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 import { type CompiledFiles, ModuleGraph } from '../../../../src/test-tools/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);
@@ -25,10 +25,16 @@ function setUp() {
   const recorder = new Recorder(timeline, { recordsMessages: true });
   const clock = { wallUs: 1_700_000_000_000_000, monotonicUs: 0, driftPpm: 0 };
   const machine = (name: string) =>
-    new Machine(timeline, name, { chance: chance.fork(name), clocks: clocksOf(clock) });
+    new Machine(timeline, name, { chance: chance.fork(name), clocks: createClocks(clock) });
   const client = machine('c1');
-  const readLock = (key: string, holder: string) => ({ resource: key, holder });
-  const server = new Server(machine('i1'), { timeline, recorder, readLock, recoveries: 9, pool });
+  const parseLockKey = (key: string, holder: string) => ({ resource: key, holder });
+  const server = new Server(machine('i1'), {
+    timeline,
+    recorder,
+    parseLockKey,
+    plannedRecoveryCount: 9,
+    pool,
+  });
   const quality = { leastUs: 1_000, mostUs: 1_000, lossShare: 0, jitterShare: 1 };
   const link = new Link({ client, instance: server.machine }, quality, { recorder, chance });
   server.attach(link);
@@ -36,10 +42,10 @@ function setUp() {
   const network = new SocketNetwork(client, [{ server, link }], sender);
   const graph = new ModuleGraph(client, { compiled, network });
   const thrown: unknown[] = [];
-  timeline.onThrown = (_, error) => void thrown.push(error);
+  timeline.onUncaughtError = (_, error) => void thrown.push(error);
   /** Runs a function on the simulated process's event loop. */
-  const inTurn = (act: () => void) => void client.after(1, act);
-  const wait = (ms: number) => drive(timeline, { untilUs: timeline.nowUs + ms * 1000 });
+  const inTurn = (act: () => void) => void client.scheduleAfter(1, act);
+  const wait = (ms: number) => runTimeline(timeline, { untilUs: timeline.nowUs + ms * 1000 });
   const nowMs = () => Math.round(timeline.nowUs / 1000);
   return { client, graph, inTurn, link, nowMs, recorder, server, thrown, timeline, wait };
 }
@@ -174,7 +180,7 @@ describe.each(CLIENTS)('an unmodified $name client on simulated sockets', ({ sta
       const { redis, inTurn, link, recorder, wait } = await connected(start);
       inTurn(() => void redis.set('k', 'v').then(() => link.reset()));
       await wait(2_000);
-      return JSON.stringify(recorder.historyOf({} as never).events);
+      return JSON.stringify(recorder.buildHistory({} as never).events);
     };
     expect(await recordHistory()).toBe(await recordHistory());
   });
@@ -201,7 +207,7 @@ describe('a simulated connection', () => {
     expect(seen).toEqual([['10.0.1.1:40001', '10.0.0.1:6379'], false]);
     expect(server.engine?.core.clients.sessions.size).toBe(0);
     expect(
-      recorder.historyOf({} as never).events.map((event) => ('text' in event ? event.text : '')),
+      recorder.buildHistory({} as never).events.map((event) => ('text' in event ? event.text : '')),
     ).toEqual([
       'connect',
       'connect',

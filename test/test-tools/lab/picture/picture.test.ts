@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import { BADGE_SPACING, spreadOut } from '../../../../src/test-tools/lab/picture/badge.ts';
-import { ticks } from '../../../../src/test-tools/lab/picture/layout.ts';
+import { chooseAxisTicks } from '../../../../src/test-tools/lab/picture/layout.ts';
 import { legendOf } from '../../../../src/test-tools/lab/picture/legend.ts';
 import { renderPage } from '../../../../src/test-tools/lab/picture/page.ts';
 import { buildScene } from '../../../../src/test-tools/lab/picture/scene/scene.ts';
@@ -144,7 +144,7 @@ describe('the time axis', () => {
     [0, 1, 2, 1],
     [15_000_000, 15_030_000, 7, 5_000],
   ])('from %i to %i has %i ticks, %i apart', (fromUs, untilUs, count, step) => {
-    const found = ticks(fromUs, untilUs);
+    const found = chooseAxisTicks(fromUs, untilUs);
     expect(found).toHaveLength(count);
     expect((found[1] ?? 0) - (found[0] ?? 0)).toBe(step);
   });

@@ -100,7 +100,9 @@ describe('Tally, which sums up the results of many simulated runs', () => {
 
 describe('the library comparison matrix', () => {
   it('has one row per guarantee and one column per library', () =>
-    expect(matrixOf(FIVE).map(({ promise, cells }) => [promise, ...cells.map(({ text }) => text)])).toEqual([
+    expect(
+      matrixOf(FIVE).map(({ guarantee, cells }) => [guarantee, ...cells.map(({ text }) => text)]),
+    ).toEqual([
       ['exclusion', 'kept', 'violated in 2 of 5 runs', 'excused in 1 of 2 runs', 'undecided', '–'],
     ]));
 

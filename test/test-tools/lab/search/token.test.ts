@@ -7,8 +7,13 @@ import { describe, expect, it } from 'vitest';
 import { TOPOLOGIES } from '../../../../src/test-tools/lab/instance/deployment.ts';
 import { type Fault, planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { planArbitrary } from '../../../../src/test-tools/lab/search/plan-arbitrary.ts';
-import { changesOf, readPlan } from '../../../../src/test-tools/lab/search/plan-text.ts';
-import { MAX_TOKEN, readToken, TokenError, writeToken } from '../../../../src/test-tools/lab/search/token.ts';
+import { diffFromDefaultPlan, readPlan } from '../../../../src/test-tools/lab/search/plan-text.ts';
+import {
+  MAX_TOKEN_LENGTH,
+  readToken,
+  TokenError,
+  writeToken,
+} from '../../../../src/test-tools/lab/search/token.ts';
 
 const everything = {
   beyond: ['clockRateBound', 'clockStepUs', 'amnesia', 'evictions', 'pauseUs', 'delayUs'] as const,
@@ -45,7 +50,7 @@ describe('a replay token', () => {
 
   const rows: readonly (readonly [string, string, string])[] = [
     ['of an unsupported version', 'tl2-abc', 'must start with tl1-'],
-    ['too long', `tl1-${'a'.repeat(MAX_TOKEN)}`, 'longer than 65536 characters'],
+    ['too long', `tl1-${'a'.repeat(MAX_TOKEN_LENGTH)}`, 'longer than 65536 characters'],
     ['with invalid characters', 'tl1-ab c', 'contains only letters, digits, - and _'],
     ['empty', 'tl1-', 'contains only letters, digits, - and _'],
     [
@@ -147,9 +152,9 @@ describe('an untrusted plan', () => {
   it('is rebuilt exactly from its differences from the default plan', () => {
     fc.assert(
       fc.property(plans, (plan) => {
-        expect(readPlan(changesOf(plan))).toEqual(plan);
+        expect(readPlan(diffFromDefaultPlan(plan))).toEqual(plan);
       }),
     );
-    expect(changesOf(planOf())).toEqual({});
+    expect(diffFromDefaultPlan(planOf())).toEqual({});
   });
 });

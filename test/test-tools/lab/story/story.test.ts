@@ -5,8 +5,8 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
-import { sentenceOf } from '../../../../src/test-tools/lab/story/sentence.ts';
-import { explainViolation, tellStory, writeStory } from '../../../../src/test-tools/lab/story/story.ts';
+import { describeEvent } from '../../../../src/test-tools/lab/story/sentence.ts';
+import { explainViolation, formatStory, tellStory } from '../../../../src/test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../../../src/test-tools/lab/story/text-timeline.ts';
 import { header } from '../../../support/lab/history.ts';
 import { twoHolders } from '../../../support/lab/history-example.ts';
@@ -52,12 +52,12 @@ describe('the description of an event', () => {
       { at: 0, kind: 'refused', client: 'c2', op: 1, error: 'r1 is taken.' },
       'Client 2 is refused: r1 is taken.',
     ],
-  ])('is a plain sentence for %o', (event, sentence) => expect(sentenceOf(event)).toBe(sentence));
+  ])('is a plain sentence for %o', (event, sentence) => expect(describeEvent(event)).toBe(sentence));
 });
 
 describe('the text narrative of a run', () => {
   it('reports each violation at the point where it happens, and whether it is a bug', () => {
-    const text = writeStory(tellStory(run, verdict));
+    const text = formatStory(tellStory(run, verdict));
     const lines = text.split('\n');
     const grant = lines.findIndex((line) => line.includes('b is granted the lock'));
     const clash = lines.findIndex((line) => line.includes('two holders for 2.45 s'));
@@ -103,7 +103,7 @@ describe('the text narrative of a run', () => {
 
   it("strips control characters from a library's error messages", () => {
     const wild = twoHolders({ error: 'no\u001b[2J\u0007 quorum\u2028x' });
-    expect(writeStory(tellStory(wild, judge(wild)))).toContain("a's call fails: no [2J  quorum x.");
+    expect(formatStory(tellStory(wild, judge(wild)))).toContain("a's call fails: no [2J  quorum x.");
   });
 });
 

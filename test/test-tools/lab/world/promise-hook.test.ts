@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { clocksOf, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
+import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../../src/test-tools/lab/world/real-time-watch.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { drive } from '../../../../src/test-tools/lab/world/turn.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 import { ModuleGraph } from '../../../../src/test-tools/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);
@@ -25,15 +25,15 @@ async function run(body: string): Promise<unknown> {
   const timeline = new Timeline(chance);
   const machine = new Machine(timeline, 'guest', {
     chance,
-    clocks: clocksOf({ wallUs: 0, monotonicUs: 0, driftPpm: 0 }),
+    clocks: createClocks({ wallUs: 0, monotonicUs: 0, driftPpm: 0 }),
   });
   const file = join(directory, 'guest.cjs');
   writeFileSync(file, body);
   const graph = new ModuleGraph(machine);
   const stop = watchForRealTime(timeline, () => {});
-  machine.after(1, () => void graph.require(file, here));
+  machine.scheduleAfter(1, () => void graph.require(file, here));
   try {
-    await drive(timeline, { untilUs: 1e6, limitMs: 20_000 });
+    await runTimeline(timeline, { untilUs: 1e6, limitMs: 20_000 });
   } finally {
     stop();
   }

@@ -12,7 +12,7 @@ const RUN = { moves: Array(10).fill({ kind: 'wait', ms: 1 }), events: [] };
 it('the search budget allows a fixed number of schedules by default', () => {
   const budget = new Budget({ timeoutMs: Number.POSITIVE_INFINITY });
   while (!budget.isExhausted()) budget.spend(RUN, 0);
-  expect([budget.used, budget.hasTimedOut]).toEqual([3_750, false]);
+  expect([budget.scheduleCount, budget.hasTimedOut]).toEqual([3_750, false]);
 });
 
 it("the search budget runs out before the test's timeout, unless the `schedules` option is set", () => {

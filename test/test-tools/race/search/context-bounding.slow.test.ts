@@ -6,7 +6,7 @@ import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import type { Reply } from '../../../../src/base/reply.ts';
 import type { Session } from '../../../../src/embedded/core/client/session.ts';
 import { toPlainText } from '../../../../src/embedded/engine/plain-reply.ts';
-import { synchronousSession } from '../../../../src/embedded/engine/synchronous-session.ts';
+import { createSynchronousSession } from '../../../../src/embedded/engine/synchronous-session.ts';
 import { Engine } from '../../../../src/index.ts';
 import { explore } from '../../../../src/race.ts';
 import {
@@ -33,7 +33,7 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
     engine.call('FLUSHALL');
     const callers = programs.map((start) => {
       const own = start();
-      return { own, at: own.next(), session: synchronousSession(engine.core) };
+      return { own, at: own.next(), session: createSynchronousSession(engine.core) };
     });
     for (const index of order) {
       const caller = callers[index] as (typeof callers)[number];

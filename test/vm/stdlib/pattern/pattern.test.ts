@@ -43,7 +43,7 @@ const subjectText = fc.string({
 });
 
 function stateOf(subject: string): MatchState {
-  return { subject, starts: [], ends: [], steps: 2 ** 40, spend: () => {}, memo: undefined };
+  return { subject, starts: [], ends: [], stepsLeft: 2 ** 40, spend: () => {}, memo: undefined };
 }
 
 /** Returns all matches as a string, stopping at the first error. */
@@ -114,10 +114,10 @@ describe('a Lua pattern', () => {
         fc.pre(!captures.includes('unfinished'));
         const state = stateOf(subject);
         const step = buildMatcher(items, state);
-        const before = state.steps;
+        const before = state.stepsLeft;
         for (let at = 0; at <= subject.length && step(at) < 0; at++);
-        const cost = new SearchCost(items).of(subject.length + 1, (set) => longestRun(set, subject));
-        expect(before - state.steps).toBeLessThanOrEqual(cost);
+        const cost = new SearchCost(items).totalSteps(subject.length + 1, (set) => longestRun(set, subject));
+        expect(before - state.stepsLeft).toBeLessThanOrEqual(cost);
       }),
       { numRuns: 2000 },
     );
@@ -157,7 +157,7 @@ describe('a Lua pattern', () => {
   it('ignores everything after a NUL byte', () => {
     const pattern = new PatternCache().get('a\0(');
     expect(pattern.search('ba', 0)).toBe(true);
-    expect(pattern.whole()).toBe('a');
+    expect(pattern.matchedText()).toBe('a');
   });
 
   it('raises an error for a malformed part only when matching reaches it', () => {

@@ -19,10 +19,10 @@ export function datasetDigest(databases: readonly Database[], terms: DigestCompa
   const total = new Digest();
   for (const db of databases) {
     if (db.size === 0) continue;
-    total.mix(String.fromCharCode(0, 0, 0, db.index));
+    total.addOrdered(String.fromCharCode(0, 0, 0, db.index));
     for (const key of [...db.entries()].map(([each]) => each)) {
       const one = new Digest();
-      one.mix(key);
+      one.addOrdered(key);
       addKey(one, { db, key, terms });
       total.addDigest(one);
     }
@@ -40,5 +40,5 @@ function addKey(digest: Digest, { db, key, terms }: DigestedKey): void {
   const value = db.peek(key);
   if (value === undefined) return;
   digestValue(digest, value, terms);
-  if (db.expiryOf(key) !== undefined) digest.add('!!expire!!');
+  if (db.expiryOf(key) !== undefined) digest.addUnordered('!!expire!!');
 }

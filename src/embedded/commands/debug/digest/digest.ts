@@ -5,18 +5,18 @@ import { sha1 } from '../../../../base/sha1.ts';
 
 const DIGEST_BYTES = 20;
 
-/** An incremental digest. The result of `mix` depends on the order of the calls, but that of `add` does not. */
+/** An incremental digest. The result of `addOrdered` depends on the order of the calls, but that of `addUnordered` does not. */
 export class Digest {
   readonly #state = Buffer.alloc(DIGEST_BYTES);
 
   /** Adds content in an order-dependent way (mixDigest in Redis). */
-  mix(content: string): void {
-    this.add(content);
+  addOrdered(content: string): void {
+    this.addUnordered(content);
     this.#state.write(sha1(this.#state, 'binary'), 'latin1');
   }
 
   /** Adds content in an order-independent way (xorDigest in Redis). */
-  add(content: string): void {
+  addUnordered(content: string): void {
     this.addBytes(Buffer.from(content, 'latin1'));
   }
 

@@ -4,7 +4,7 @@ import { formatG } from '../../../../base/number/number.ts';
 import { formatDigits } from '../../../../base/number/shortest-double.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID } from '../../../../base/structs/stream-id.ts';
 import type { Differences } from '../../../compat/difference.ts';
-import { typed } from '../../../keyspace/typed-value.ts';
+import { asTypedValue } from '../../../keyspace/typed-value.ts';
 import type { HashValue } from '../../../keyspace/value/hash.ts';
 import type { Stream } from '../../../keyspace/value/stream/stream.ts';
 import { textOf } from '../../../keyspace/value/string.ts';
@@ -13,7 +13,7 @@ import type { ZSetValue } from '../../../keyspace/value/zset.ts';
 import { Digest } from './digest.ts';
 
 /** Redis's numeric type codes, as four bytes in network byte order. */
-const TYPE = {
+const TYPE_CODES = {
   string: '\0\0\0\0',
   list: '\0\0\0\x01',
   set: '\0\0\0\x02',
@@ -29,21 +29,21 @@ export type DigestCompat = Pick<Differences, 'digestsShortScores' | 'digestsFiel
 
 /** Adds a value's type and contents to the digest. */
 export function digestValue(digest: Digest, stored: Value, compat: DigestCompat): void {
-  digest.mix(TYPE[typeOf(stored)]);
+  digest.addOrdered(TYPE_CODES[typeOf(stored)]);
   if (typeof stored !== 'object') {
-    digest.mix(textOf(stored));
+    digest.addOrdered(textOf(stored));
     return;
   }
-  const value = typed(stored);
+  const value = asTypedValue(stored);
   switch (value.type) {
     case 'string':
-      digest.mix(textOf(value));
+      digest.addOrdered(textOf(value));
       break;
     case 'list':
-      for (const element of value.items.slice(0, value.length)) digest.mix(element);
+      for (const element of value.items.slice(0, value.length)) digest.addOrdered(element);
       break;
     case 'set':
-      for (const member of value.members()) digest.add(member);
+      for (const member of value.members()) digest.addUnordered(member);
       break;
     case 'zset':
       digestZSet(digest, value, compat);
@@ -55,14 +55,14 @@ export function digestValue(digest: Digest, stored: Value, compat: DigestCompat)
       digestStream(digest, value);
       break;
     default:
-      for (const texts of value.digestStrings()) digest.addDigest(digestOf(...texts));
+      for (const texts of value.digestStrings()) digest.addDigest(digestPair(...texts));
   }
 }
 
 function digestZSet(digest: Digest, value: ZSetValue, { digestsShortScores }: DigestCompat): void {
   const textOfScore = digestsShortScores ? formatDigits : (score: number): string => formatG(score, 17);
   value.entries.range(0, value.size, (score, member) =>
-    digest.addDigest(digestOf(member, textOfScore(score))),
+    digest.addDigest(digestPair(member, textOfScore(score))),
   );
 }
 
@@ -70,22 +70,22 @@ function digestHash(digest: Digest, value: HashValue, { digestsFieldExpiry }: Di
   const pairs = value.pairs() as string[];
   for (let i = 0; i + 1 < pairs.length; i += 2) {
     const [field, content] = [pairs[i] as ByteString, pairs[i + 1] as ByteString];
-    const pair = digestOf(field, content);
-    if (digestsFieldExpiry && value.expiryOf(field) !== undefined) pair.add('!!hexpire!!');
+    const pair = digestPair(field, content);
+    if (digestsFieldExpiry && value.expiryOf(field) !== undefined) pair.addUnordered('!!hexpire!!');
     digest.addDigest(pair);
   }
 }
 
-function digestOf(first: string, second: string): Digest {
+function digestPair(first: string, second: string): Digest {
   const pair = new Digest();
-  pair.mix(first);
-  pair.mix(second);
+  pair.addOrdered(first);
+  pair.addOrdered(second);
   return pair;
 }
 
 function digestStream(digest: Digest, { log }: Stream): void {
   log.range(MIN_STREAM_ID, MAX_STREAM_ID, (id, fields) => {
-    digest.mix(`${id.ms}.${id.seq}`);
-    for (const word of fields) digest.mix(word);
+    digest.addOrdered(`${id.ms}.${id.seq}`);
+    for (const word of fields) digest.addOrdered(word);
   });
 }

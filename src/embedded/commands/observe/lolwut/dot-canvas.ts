@@ -2,9 +2,9 @@
 const DOTS_WIDE = 2;
 const DOTS_HIGH = 4;
 /** The first Braille character, which has no dots. */
-const EMPTY = 0x2800;
+const BLANK_BRAILLE_CODE = 0x2800;
 /** The bit that represents each dot of a Braille character, listed row by row. */
-const DOTS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
+const DOT_BITS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
 
 export class DotCanvas {
   readonly columns: number;
@@ -18,19 +18,19 @@ export class DotCanvas {
   }
 
   /** Draws a dot, ignoring positions outside the canvas. */
-  dot(x: number, y: number): void {
+  drawDot(x: number, y: number): void {
     const [across, down] = [Math.round(x), Math.round(y)];
     if (across < 0 || down < 0 || across >= this.columns * DOTS_WIDE || down >= this.rows * DOTS_HIGH) return;
     const at = Math.floor(down / DOTS_HIGH) * this.columns + Math.floor(across / DOTS_WIDE);
-    const bit = DOTS[(down % DOTS_HIGH) * DOTS_WIDE + (across % DOTS_WIDE)] as number;
+    const bit = DOT_BITS[(down % DOTS_HIGH) * DOTS_WIDE + (across % DOTS_WIDE)] as number;
     this.#characters[at] = (this.#characters[at] as number) | bit;
   }
 
-  text(): string {
+  render(): string {
     const lines: string[] = [];
     for (let row = 0; row < this.rows; row++) {
       const line = this.#characters.subarray(row * this.columns, (row + 1) * this.columns);
-      lines.push(Array.from(line, (bits) => String.fromCharCode(EMPTY + bits)).join(''));
+      lines.push(Array.from(line, (bits) => String.fromCharCode(BLANK_BRAILLE_CODE + bits)).join(''));
     }
     return `${lines.join('\n')}\n`;
   }

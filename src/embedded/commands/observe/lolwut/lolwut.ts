@@ -33,19 +33,19 @@ export const lolwut = command(
 
 function draw(version: number, argv: Argv, random: () => number): string {
   if (version === 5) {
-    const columns = sizeAt(argv, 3, { usual: 66, most: MAX_COLUMNS });
-    const ringsAcross = sizeAt(argv, 4, { usual: 8, most: MAX_RINGS });
-    const ringsDown = sizeAt(argv, 5, { usual: 12, most: MAX_RINGS });
+    const columns = clampedSizeArg(argv, 3, { usual: 66, most: MAX_COLUMNS });
+    const ringsAcross = clampedSizeArg(argv, 4, { usual: 8, most: MAX_RINGS });
+    const ringsDown = clampedSizeArg(argv, 5, { usual: 12, most: MAX_RINGS });
     return `${drawRings({ columns, ringsAcross, ringsDown, random })}\nRings that let go, each in its own time. `;
   }
   if (version !== 6) return '';
-  const columns = sizeAt(argv, 3, { usual: 80, most: MAX_COLUMNS });
-  const rows = sizeAt(argv, 4, { usual: 20, most: MAX_ROWS });
+  const columns = clampedSizeArg(argv, 3, { usual: 80, most: MAX_COLUMNS });
+  const rows = clampedSizeArg(argv, 4, { usual: 20, most: MAX_ROWS });
   return `${drawTide({ columns, rows, random })}\nThe moon, which moves the tide. `;
 }
 
 /** Parses a size, clamping it to the allowed range. @throws ErrorReply if it isn't an integer */
-function sizeAt(
+function clampedSizeArg(
   argv: Argv,
   at: number,
   { usual, most }: { readonly usual: number; readonly most: number },

@@ -12,12 +12,12 @@ const GREYS = ['0;30;40', '0;90;100', '0;37;47', '0;97;107'] as const;
 const [BLACK, DARK, LIGHT, WHITE] = [0, 1, 2, 3] as const;
 type Grey = 0 | 1 | 2 | 3;
 
-const STARS = 0.015;
+const STAR_DENSITY = 0.015;
 /** The fraction of the picture's height that is sky. */
-const SKY = 0.6;
+const SKY_HEIGHT_RATIO = 0.6;
 
 export function drawTide({ columns, rows, random }: TideOptions): string {
-  const horizon = Math.round(rows * SKY);
+  const horizon = Math.round(rows * SKY_HEIGHT_RATIO);
   const moon = { x: columns * (0.2 + 0.6 * random()), y: rows * 0.25, radius: Math.max(1, rows * 0.16) };
   const phase = random() * 2 * Math.PI;
   const greyAt = (x: number, y: number): Grey => {
@@ -25,7 +25,7 @@ export function drawTide({ columns, rows, random }: TideOptions): string {
     const fromMoon = (x - moon.x) / 2;
     if (y < horizon) {
       if (Math.hypot(fromMoon, y - moon.y) <= moon.radius) return WHITE;
-      return random() < STARS ? LIGHT : BLACK;
+      return random() < STAR_DENSITY ? LIGHT : BLACK;
     }
     const depth = y - horizon + 1;
     const isLit = Math.abs(fromMoon) < moon.radius * (0.4 + 0.6 * random()) && random() < 0.7;

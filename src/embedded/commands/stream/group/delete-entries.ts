@@ -10,9 +10,9 @@ import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
-import { type Stream, writeStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForWrite, type Stream } from '../../../keyspace/value/stream/stream.ts';
 import { idArg } from '../id.ts';
-import { type Policy, parsePolicy } from '../xtrim.ts';
+import { parsePolicy, type ReferencePolicy } from '../xtrim.ts';
 
 const BAD_COUNT = new ErrorReply('ERR Number of IDs must be a positive integer');
 const NO_IDS = new ErrorReply('ERR IDS option is required');
@@ -23,8 +23,8 @@ const NOT_FOUND = -1;
 const DELETED = 1;
 const STILL_REFERENCED = 2;
 
-const OPTIONS = '[condition(KEEPREF|DELREF|ACKED)] IDS ids(numids<integer> id ...)';
-const row = {
+const OPTIONS_SYNTAX = '[condition(KEEPREF|DELREF|ACKED)] IDS ids(numids<integer> id ...)';
+const baseSpec = {
   since: '8.2.0',
   group: 'stream',
   complexity: 'O(g) for each ID, where g is the number of groups',
@@ -35,20 +35,20 @@ const row = {
 
 export const xdelex = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'xdelex',
     summary: 'Deletes stream entries, and optionally their references in consumer groups.',
     arity: -5,
     keys: [keyAt(1, 'RW DELETE')],
-    syntax: `key ${OPTIONS}`,
+    syntax: `key ${OPTIONS_SYNTAX}`,
   },
   (ctx, argv) => {
-    const stream = writeStream(ctx, argv[1]);
+    const stream = lookUpStreamForWrite(ctx, argv[1]);
     const { policy, ids } = readOptions(argv, 2);
     if (stream === undefined) return ids.map(() => NOT_FOUND);
-    const deletion = new Deletion(ctx, argv[1], stream);
+    const deletion = new EntryDeleter(ctx, argv[1], stream);
     return deletion.run(ids, (id) => {
-      if (!deletion.release(id, policy)) return STILL_REFERENCED;
+      if (!deletion.applyReferencePolicy(id, policy)) return STILL_REFERENCED;
       return deletion.delete(id) ? DELETED : NOT_FOUND;
     });
   },
@@ -56,30 +56,30 @@ export const xdelex = command(
 
 export const xackdel = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'xackdel',
     summary: 'Acknowledges entries for a consumer group, and deletes them.',
     arity: -6,
     keys: [keyAt(1, 'RW UPDATE DELETE')],
-    syntax: `key group ${OPTIONS}`,
+    syntax: `key group ${OPTIONS_SYNTAX}`,
   },
   (ctx, argv) => {
-    const stream = writeStream(ctx, argv[1]);
+    const stream = lookUpStreamForWrite(ctx, argv[1]);
     const { policy, ids } = readOptions(argv, 3);
     const group = stream?.group(argv[2]);
     if (stream === undefined || group === undefined) return ids.map(() => NOT_FOUND);
-    const deletion = new Deletion(ctx, argv[1], stream);
+    const deletion = new EntryDeleter(ctx, argv[1], stream);
     return deletion.run(ids, (id) => {
       if (!deletion.acknowledge(group, id)) return NOT_FOUND;
-      if (!deletion.release(id, policy)) return STILL_REFERENCED;
+      if (!deletion.applyReferencePolicy(id, policy)) return STILL_REFERENCED;
       deletion.delete(id);
       return DELETED;
     });
   },
 );
 
-function readOptions(argv: Argv, start: number): { policy: Policy; ids: readonly ByteString[] } {
-  let policy: Policy | undefined;
+function readOptions(argv: Argv, start: number): { policy: ReferencePolicy; ids: readonly ByteString[] } {
+  let policy: ReferencePolicy | undefined;
   let ids: readonly ByteString[] | undefined;
   for (let at = start; at < argv.length; at++) {
     if (isKeyword(argv[at], 'IDS') && at + 1 < argv.length) {
@@ -101,7 +101,7 @@ function readOptions(argv: Argv, start: number): { policy: Policy; ids: readonly
 /**
  * Applies the changes of one XDELEX or XACKDEL. They are propagated as XACK and XDEL, which Redis 7.0 also understands.
  */
-class Deletion {
+class EntryDeleter {
   readonly #ctx: Context;
   readonly #key: ByteString;
   readonly #stream: Stream;
@@ -131,7 +131,7 @@ class Deletion {
    * Applies KEEPREF, DELREF or ACKED to the consumer groups' references to an entry, and returns whether the entry may
    * be deleted.
    */
-  release(id: StreamId, policy: Policy): boolean {
+  applyReferencePolicy(id: StreamId, policy: ReferencePolicy): boolean {
     if (policy === 'DELREF') for (const group of this.#stream.groups) this.acknowledge(group, id);
     return policy !== 'ACKED' || !this.#stream.isReferenced(id);
   }

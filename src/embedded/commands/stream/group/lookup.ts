@@ -19,7 +19,7 @@ export interface GroupLookup {
  * Returns the named consumer group of a stream.
  * @throws ErrorReply NOGROUP if the stream or group is missing; `more` is appended to the message
  */
-export function groupOf(
+export function requireGroup(
   stream: Stream | undefined,
   { key, name, more = '' }: { key: ByteString; name: ByteString; more?: string },
 ): GroupLookup {
@@ -41,7 +41,11 @@ export function touchConsumer(ctx: Context, { key, group }: GroupLookup, name: B
  * there is nothing to claim. When imitating an older version, this returns undefined, and the consumer is only created
  * when it first claims an entry.
  */
-export function claimingConsumer(ctx: Context, found: GroupLookup, name: ByteString): Consumer | undefined {
+export function resolveClaimingConsumer(
+  ctx: Context,
+  found: GroupLookup,
+  name: ByteString,
+): Consumer | undefined {
   return ctx.compat.createsConsumersFirst ? touchConsumer(ctx, found, name) : undefined;
 }
 

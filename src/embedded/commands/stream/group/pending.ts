@@ -2,7 +2,7 @@
 
 import { type ByteString, bytes, EMPTY } from '../../../../base/bytes.ts';
 import { SYNTAX } from '../../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
 import { EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../../base/reply.ts';
 import { compareStreamIds, type StreamId } from '../../../../base/structs/stream-id.ts';
 import { integerArg, isKeyword } from '../../../core/command/argument.ts';
@@ -12,9 +12,9 @@ import { command } from '../../../core/run/handler.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Nack, PendingList } from '../../../keyspace/value/stream/pending-list.ts';
-import { readStream, writeStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead, lookUpStreamForWrite } from '../../../keyspace/value/stream/stream.ts';
 import { endArg, idArg, startArg } from '../id.ts';
-import { groupOf } from './lookup.ts';
+import { requireGroup } from './lookup.ts';
 
 export const xack = command(
   {
@@ -31,7 +31,7 @@ export const xack = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const group = writeStream(ctx, argv[1])?.group(argv[2]);
+    const group = lookUpStreamForWrite(ctx, argv[1])?.group(argv[2]);
     if (group === undefined) return 0;
     const ids = argv.slice(3).map(idArg);
     let acknowledged = 0;
@@ -69,8 +69,8 @@ export const xpending = command(
   (ctx, argv) => {
     const filter = parseFilter(argv);
     const key = argv[1];
-    const { group } = groupOf(readStream(ctx, key), { key, name: argv[2] });
-    return filter === undefined ? summary(group) : extendedReply(group, filter, ctx.nowMs());
+    const { group } = requireGroup(lookUpStreamForRead(ctx, key), { key, name: argv[2] });
+    return filter === undefined ? summaryReply(group) : extendedReply(group, filter, ctx.nowMs());
   },
 );
 
@@ -87,7 +87,7 @@ function parseFilter(argv: Argv): Filter | undefined {
   return { minIdleMs, from, to, count, consumer: argv[at + 3] };
 }
 
-function summary({ pending, consumers }: ConsumerGroup): Reply {
+function summaryReply({ pending, consumers }: ConsumerGroup): Reply {
   const first = pending.first();
   const last = pending.last();
   if (first === undefined || last === undefined) return [0, null, null, NULL_ARRAY];
@@ -117,7 +117,7 @@ function pendingEntriesReply(
 }
 
 function nackReply(nack: Nack, nowMs: number): Reply {
-  workMeter.need(BYTES.pushed + BYTES.tuple + BYTES.object);
+  allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.object);
   const idleMs = nack.consumer === undefined ? -1 : Math.max(0, nowMs - nack.deliveredAtMs);
   return [formatStreamId(nack), nack.consumer?.name ?? EMPTY, idleMs, nack.deliveryCount];
 }

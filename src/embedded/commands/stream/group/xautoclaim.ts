@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../../../base/bytes.ts';
 import { SYNTAX } from '../../../../base/error-reply.ts';
-import { BYTES, workMeter } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
 import { ErrorReply, type Reply } from '../../../../base/reply.ts';
 import { MIN_STREAM_ID, type StreamId } from '../../../../base/structs/stream-id.ts';
 import { int64Arg, integerArg, isKeyword } from '../../../core/command/argument.ts';
@@ -12,11 +12,17 @@ import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../../keyspace/value/stream/pending-list.ts';
-import { readStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead } from '../../../keyspace/value/stream/stream.ts';
 import { entryBytes, entryReply } from '../entry.ts';
 import { startArg } from '../id.ts';
-import { claimingConsumer, type GroupLookup, groupOf, propagateClaim, touchConsumer } from './lookup.ts';
-import { dropDeleted } from './xclaim.ts';
+import {
+  type GroupLookup,
+  propagateClaim,
+  requireGroup,
+  resolveClaimingConsumer,
+  touchConsumer,
+} from './lookup.ts';
+import { dropDeletedPendingEntry } from './xclaim.ts';
 
 const INVALID_MIN_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XAUTOCLAIM');
 const INVALID_COUNT = new ErrorReply('ERR COUNT must be > 0');
@@ -35,8 +41,8 @@ interface Options {
   readonly justId: boolean;
 }
 
-interface Claim extends GroupLookup, Options {
-  readonly name: ByteString;
+interface AutoClaimRequest extends GroupLookup, Options {
+  readonly consumerName: ByteString;
   readonly minIdleMs: number;
   readonly from: StreamId;
 }
@@ -61,11 +67,13 @@ export const xautoclaim = command(
     const minIdleMs = Math.max(0, integerArg(argv[4], INVALID_MIN_IDLE));
     const from = startArg(argv[5]);
     const options = parseOptions(argv);
-    const found = groupOf(readStream(ctx, key), { key, name: argv[2] });
-    workMeter.need(Math.min(options.count, found.group.pending.size) * (entryBytes([]) + BYTES.effect));
+    const found = requireGroup(lookUpStreamForRead(ctx, key), { key, name: argv[2] });
+    allocationMeter.reserveOrThrow(
+      Math.min(options.count, found.group.pending.size) * (entryBytes([]) + ESTIMATED_BYTES.effect),
+    );
     ctx.effect();
     ctx.db.willChange(key);
-    return claimNext(ctx, { ...found, ...options, name: argv[3], minIdleMs, from });
+    return claimNext(ctx, { ...found, ...options, consumerName: argv[3], minIdleMs, from });
   },
 );
 
@@ -87,20 +95,20 @@ function countArg(text: ByteString): number {
 }
 
 /** Returns the cursor for the next call (`0-0` when done), the claimed entries, and the IDs of deleted entries. */
-function claimNext(ctx: Context, claim: Claim): Reply {
+function claimNext(ctx: Context, claim: AutoClaimRequest): Reply {
   const { stream, group, count, minIdleMs } = claim;
   const claimed: Reply[] = [];
   const deleted: Reply[] = [];
-  let consumer = claimingConsumer(ctx, claim, claim.name);
+  let consumer = resolveClaimingConsumer(ctx, claim, claim.consumerName);
   let attempts = count * ATTEMPTS_FACTOR;
   let nack = group.pending.ceiling(claim.from);
   while (nack !== undefined && attempts-- > 0 && claimed.length + deleted.length < count) {
     const fields = stream.log.get(nack);
     if (fields === undefined) {
       deleted.push(formatStreamId(nack));
-      dropDeleted(ctx, claim, nack);
+      dropDeletedPendingEntry(ctx, claim, nack);
     } else if (nack.isIdle(minIdleMs, ctx.nowMs())) {
-      consumer ??= touchConsumer(ctx, claim, claim.name);
+      consumer ??= touchConsumer(ctx, claim, claim.consumerName);
       claimEntry(ctx, claim, { nack, consumer });
       claimed.push(claim.justId ? formatStreamId(nack) : entryReply(nack, fields));
     }
@@ -111,7 +119,7 @@ function claimNext(ctx: Context, claim: Claim): Reply {
 
 function claimEntry(
   ctx: Context,
-  claim: Claim,
+  claim: AutoClaimRequest,
   { nack, consumer }: { nack: Nack; consumer: Consumer },
 ): void {
   claim.group.assign(nack, consumer, ctx.nowMs());

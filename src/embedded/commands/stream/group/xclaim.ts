@@ -15,15 +15,15 @@ import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import { formatStreamId, parseStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../../keyspace/value/stream/pending-list.ts';
-import { readStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead } from '../../../keyspace/value/stream/stream.ts';
 import { entryReply } from '../entry.ts';
 import { idArg } from '../id.ts';
 import {
-  claimingConsumer,
   type GroupLookup,
-  groupOf,
   propagateClaim,
   propagateLastId,
+  requireGroup,
+  resolveClaimingConsumer,
   touchConsumer,
 } from './lookup.ts';
 
@@ -42,9 +42,9 @@ interface Options {
 }
 
 /** A parsed XCLAIM request: the claiming consumer, its group, and the values to set on the claimed entries. */
-interface Claim extends GroupLookup {
+interface ClaimRequest extends GroupLookup {
   readonly minIdleMs: number;
-  readonly name: ByteString;
+  readonly consumerName: ByteString;
   readonly deliveredAtMs: number;
   readonly options: Options;
   /** The claiming consumer, or undefined if it should only be looked up or created once an entry is claimed. */
@@ -68,7 +68,7 @@ export const xclaim = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const found = groupOf(readStream(ctx, key), { key, name: argv[2] });
+    const found = requireGroup(lookUpStreamForRead(ctx, key), { key, name: argv[2] });
     const minIdleMs = Math.max(0, integerArg(argv[4], INVALID_MIN_IDLE));
     const ids = parseIds(argv);
     const nowMs = ctx.nowMs();
@@ -79,8 +79,8 @@ export const xclaim = command(
     if (moved) found.group.lastId = options.lastId;
     const wantedMs = options.deliveredAtMs ?? nowMs;
     const deliveredAtMs = wantedMs < 0 || wantedMs > nowMs ? nowMs : wantedMs;
-    const claim: Claim = { ...found, minIdleMs, name: argv[3], deliveredAtMs, options };
-    const consumer = claimingConsumer(ctx, claim, claim.name);
+    const claim: ClaimRequest = { ...found, minIdleMs, consumerName: argv[3], deliveredAtMs, options };
+    const consumer = resolveClaimingConsumer(ctx, claim, claim.consumerName);
     const before = ctx.dirty;
     const claimed = claimAll(ctx, { ...claim, consumer }, ids);
     if (moved && ctx.dirty === before) {
@@ -136,7 +136,7 @@ function readOptionWithValue(
   return true;
 }
 
-function claimAll(ctx: Context, claim: Claim, ids: readonly StreamId[]): Reply {
+function claimAll(ctx: Context, claim: ClaimRequest, ids: readonly StreamId[]): Reply {
   const { stream, group, options } = claim;
   const claimed: Reply[] = [];
   let { consumer } = claim;
@@ -144,11 +144,11 @@ function claimAll(ctx: Context, claim: Claim, ids: readonly StreamId[]): Reply {
     const existing = group.pending.get(id);
     const fields = stream.log.get(id);
     if (fields === undefined) {
-      if (existing !== undefined) dropDeleted(ctx, claim, existing);
+      if (existing !== undefined) dropDeletedPendingEntry(ctx, claim, existing);
       continue;
     }
     if (existing === undefined ? !options.force : !existing.isIdle(claim.minIdleMs, ctx.nowMs())) continue;
-    consumer ??= touchConsumer(ctx, claim, claim.name);
+    consumer ??= touchConsumer(ctx, claim, claim.consumerName);
     const nack = existing ?? group.addPending(id, consumer, claim.deliveredAtMs);
     group.assign(nack, consumer, claim.deliveredAtMs);
     consumer.activeAtMs = ctx.nowMs();
@@ -162,7 +162,7 @@ function claimAll(ctx: Context, claim: Claim, ids: readonly StreamId[]): Reply {
 }
 
 /** Removes a pending entry whose stream entry has been deleted. The propagated XCLAIM does the same on replicas. */
-export function dropDeleted(ctx: Context, found: GroupLookup, nack: Nack): void {
+export function dropDeletedPendingEntry(ctx: Context, found: GroupLookup, nack: Nack): void {
   propagateClaim(ctx, found, nack);
   ctx.dirty++;
   found.group.acknowledge(nack);

@@ -1,7 +1,7 @@
 /** XGROUP: creates and destroys the groups of a stream, and their consumers. */
 
 import type { ByteString } from '../../../../base/bytes.ts';
-import { oneLine, tooManyArguments } from '../../../../base/error-reply.ts';
+import { oneLine, subcommandSyntaxError } from '../../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../../base/reply.ts';
 import {
   MAX_STREAM_ID,
@@ -13,10 +13,10 @@ import { int64Arg, isKeyword } from '../../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../../core/command/command.ts';
 import { keyAt } from '../../../core/command/key-spec.ts';
 import type { Context } from '../../../core/run/context.ts';
-import { command, container } from '../../../core/run/handler.ts';
+import { command, containerCommand } from '../../../core/run/handler.ts';
 import { helpCommand } from '../../../core/run/help.ts';
 import { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
-import { Stream, writeStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForWrite, Stream } from '../../../keyspace/value/stream/stream.ts';
 import { idArg } from '../id.ts';
 import { createConsumer, type GroupLookup } from './lookup.ts';
 
@@ -24,13 +24,13 @@ const KEY_NEEDED = new ErrorReply(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
 );
 const BUSY_GROUP = new ErrorReply('BUSYGROUP Consumer Group name already exists');
-const INVALID_READ = new ErrorReply('ERR value for ENTRIESREAD must be positive or -1');
+const INVALID_ENTRIES_READ = new ErrorReply('ERR value for ENTRIESREAD must be positive or -1');
 
 /** The maximum argument counts of XGROUP CREATE and XGROUP SETID, reached when every option is given once. */
-const CREATE_LIMIT = 8;
-const SETID_LIMIT = 7;
+const MAX_CREATE_ARGS = 8;
+const MAX_SETID_ARGS = 7;
 
-const row = {
+const baseSpec = {
   since: '5.0.0',
   group: 'stream',
   complexity: 'O(1)',
@@ -40,7 +40,7 @@ const row = {
 
 const create = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'create',
     summary: 'Creates a consumer group, and optionally the stream.',
     arity: -5,
@@ -50,11 +50,11 @@ const create = command(
     history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
-    const { mayCreate, entriesRead } = positionOptions(argv, true);
+    const { mayCreateStream, entriesRead } = parsePositionOptions(argv, true);
     const [, , key, name] = argv;
-    const existing = writeStream(ctx, key);
-    if (existing === undefined && !mayCreate) throw KEY_NEEDED;
-    if (argv.length > CREATE_LIMIT) throw tooManyArguments('xgroup', argv[1]);
+    const existing = lookUpStreamForWrite(ctx, key);
+    if (existing === undefined && !mayCreateStream) throw KEY_NEEDED;
+    if (argv.length > MAX_CREATE_ARGS) throw subcommandSyntaxError('xgroup', argv[1]);
     const lastId = positionArg(argv[4], existing);
     const stream = existing ?? createStream(ctx, key);
     if (stream.group(name) !== undefined) throw BUSY_GROUP;
@@ -66,7 +66,7 @@ const create = command(
 
 const setId = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'setid',
     summary: 'Sets the last delivered ID of a consumer group.',
     arity: -5,
@@ -75,9 +75,9 @@ const setId = command(
     history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
-    const { entriesRead } = positionOptions(argv, false);
-    const { key, stream, group } = find(ctx, argv);
-    if (argv.length > SETID_LIMIT) throw tooManyArguments('xgroup', argv[1]);
+    const { entriesRead } = parsePositionOptions(argv, false);
+    const { key, stream, group } = lookUpGroup(ctx, argv);
+    if (argv.length > MAX_SETID_ARGS) throw subcommandSyntaxError('xgroup', argv[1]);
     group.lastId =
       argv[4] === '-' ? MIN_STREAM_ID : argv[4] === '+' ? MAX_STREAM_ID : positionArg(argv[4], stream);
     group.entriesRead = clampEntriesRead(ctx, stream, entriesRead);
@@ -88,7 +88,7 @@ const setId = command(
 
 const destroy = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'destroy',
     summary: 'Deletes a consumer group.',
     complexity: 'O(n) where n is the number of pending entries',
@@ -98,7 +98,7 @@ const destroy = command(
   },
   (ctx, argv) => {
     const key = argv[2];
-    const stream = writeStream(ctx, key);
+    const stream = lookUpStreamForWrite(ctx, key);
     if (stream === undefined) throw KEY_NEEDED;
     if (!stream.removeGroup(argv[3])) return 0;
     notifyChange(ctx, 'xgroup-destroy', key);
@@ -109,7 +109,7 @@ const destroy = command(
 
 const createConsumerCommand = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'createconsumer',
     summary: 'Creates a consumer in a group.',
     since: '6.2.0',
@@ -119,7 +119,7 @@ const createConsumerCommand = command(
     syntax: 'key groupname consumername',
   },
   (ctx, argv) => {
-    const found = find(ctx, argv);
+    const found = lookUpGroup(ctx, argv);
     if (found.group.consumers.get(argv[4]) !== undefined) return 0;
     createConsumer(ctx, found, argv[4]);
     return 1;
@@ -128,7 +128,7 @@ const createConsumerCommand = command(
 
 const deleteConsumer = command(
   {
-    ...row,
+    ...baseSpec,
     name: 'delconsumer',
     summary: 'Deletes a consumer from a group and returns how many entries it had pending.',
     arity: 5,
@@ -136,7 +136,7 @@ const deleteConsumer = command(
     syntax: 'key groupname consumername',
   },
   (ctx, argv) => {
-    const { key, group } = find(ctx, argv);
+    const { key, group } = lookUpGroup(ctx, argv);
     const consumer = group.removeConsumer(argv[4]);
     if (consumer === undefined) return 0;
     notifyChange(ctx, 'xgroup-delconsumer', key);
@@ -157,7 +157,7 @@ const help = helpCommand('XGROUP', { group: 'stream', acl: 'stream slow', since:
   '    Set the last delivered ID of the group.',
 ]);
 
-export const xgroup = container({
+export const xgroup = containerCommand({
   name: 'xgroup',
   summary: 'Manages the consumer groups of a stream.',
   since: '5.0.0',
@@ -171,7 +171,7 @@ export const xgroup = container({
 });
 
 interface PositionOptions {
-  readonly mayCreate: boolean;
+  readonly mayCreateStream: boolean;
   readonly entriesRead: Uint64 | undefined;
 }
 
@@ -179,18 +179,18 @@ interface PositionOptions {
  * Parses ENTRIESREAD and, if allowed, MKSTREAM.
  * @throws ErrorReply if an option is invalid
  */
-function positionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOptions {
-  let mayCreate = false;
+function parsePositionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOptions {
+  let mayCreateStream = false;
   let entriesRead: Uint64 | undefined;
   for (let at = 5; at < argv.length; at++) {
-    if (mayMakeStream && isKeyword(argv[at], 'MKSTREAM')) mayCreate = true;
+    if (mayMakeStream && isKeyword(argv[at], 'MKSTREAM')) mayCreateStream = true;
     else if (isKeyword(argv[at], 'ENTRIESREAD') && at + 1 < argv.length) {
       const value = int64Arg(arg(argv, ++at));
-      if (value < -1) throw INVALID_READ;
+      if (value < -1) throw INVALID_ENTRIES_READ;
       entriesRead = value < 0 ? undefined : value;
-    } else throw tooManyArguments('xgroup', argv[1]);
+    } else throw subcommandSyntaxError('xgroup', argv[1]);
   }
-  return { mayCreate, entriesRead };
+  return { mayCreateStream, entriesRead };
 }
 
 /**
@@ -212,7 +212,7 @@ function clampEntriesRead(
 }
 
 function createStream(ctx: Context, key: ByteString): Stream {
-  const stream = Stream.under(ctx.config);
+  const stream = Stream.withConfig(ctx.config);
   ctx.db.put(key, stream);
   ctx.touched(key);
   return stream;
@@ -222,9 +222,9 @@ function createStream(ctx: Context, key: ByteString): Stream {
  * Returns the group that the request names.
  * @throws ErrorReply if the key or the group does not exist
  */
-function find(ctx: Context, argv: Argv<-4>): GroupLookup {
+function lookUpGroup(ctx: Context, argv: Argv<-4>): GroupLookup {
   const [, , key, name] = argv;
-  const stream = writeStream(ctx, key);
+  const stream = lookUpStreamForWrite(ctx, key);
   if (stream === undefined) throw KEY_NEEDED;
   const group = stream.group(name);
   if (group === undefined)

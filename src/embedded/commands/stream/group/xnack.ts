@@ -8,9 +8,9 @@ import { type Argv, arg } from '../../../core/command/command.ts';
 import { keyAt } from '../../../core/command/key-spec.ts';
 import { command } from '../../../core/run/handler.ts';
 import { MAX_DELIVERY_COUNT } from '../../../keyspace/value/stream/pending-list.ts';
-import { writeStream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForWrite } from '../../../keyspace/value/stream/stream.ts';
 import { idArg } from '../id.ts';
-import { groupOf } from './lookup.ts';
+import { requireGroup } from './lookup.ts';
 
 const INVALID_MODE = new ErrorReply('ERR mode must be SILENT, FAIL, or FATAL');
 const INVALID_COUNT = new ErrorReply('ERR numids must be a positive integer');
@@ -19,7 +19,7 @@ const NEGATIVE_RETRIES = new ErrorReply('ERR Invalid RETRYCOUNT value, must be >
 const NO_IDS = new ErrorReply('ERR syntax error, expected IDS keyword');
 
 /** How each mode changes an entry's delivery count. */
-const MODES = new Map<string, (count: Uint64) => Uint64>([
+const DELIVERY_COUNT_UPDATERS = new Map<string, (count: Uint64) => Uint64>([
   ['SILENT', (count) => (count > 0 ? canonicalUint64(BigInt(count) - 1n) : 0)],
   ['FAIL', (count) => count],
   ['FATAL', () => MAX_DELIVERY_COUNT],
@@ -41,8 +41,8 @@ export const xnack = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const { stream, group } = groupOf(writeStream(ctx, key), { key, name: argv[2] });
-    const nextCount = MODES.get(argv[3].toUpperCase());
+    const { stream, group } = requireGroup(lookUpStreamForWrite(ctx, key), { key, name: argv[2] });
+    const nextCount = DELIVERY_COUNT_UPDATERS.get(argv[3].toUpperCase());
     if (nextCount === undefined) throw INVALID_MODE;
     const { ids, retryCount, force } = parseOptions(argv);
     let released = 0;

@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '../../../../base/bytes.ts';
-import { BYTES, workMeter } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../base/reply.ts';
 import {
   compareStreamIds,
@@ -19,16 +19,16 @@ import { command } from '../../../core/run/handler.ts';
 import type { Database } from '../../../keyspace/database.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import { Consumer, type Nack } from '../../../keyspace/value/stream/pending-list.ts';
-import { readStream, Stream } from '../../../keyspace/value/stream/stream.ts';
+import { lookUpStreamForRead, Stream } from '../../../keyspace/value/stream/stream.ts';
 import { entryBytes, entryReply, perStreamReply } from '../entry.ts';
 import { idArg } from '../id.ts';
 import { type ReadRequest, readRequest } from '../request.ts';
-import { createConsumer, type GroupLookup, groupOf, propagateClaim, propagateLastId } from './lookup.ts';
+import { createConsumer, type GroupLookup, propagateClaim, propagateLastId, requireGroup } from './lookup.ts';
 
-const LAST_IS_MEANINGLESS = new ErrorReply(
+const DOLLAR_ID_NOT_ALLOWED = new ErrorReply(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
 );
-const BEFORE_LAST_IS_MEANINGLESS = new ErrorReply(LAST_IS_MEANINGLESS.text.replaceAll('$', '+'));
+const PLUS_ID_NOT_ALLOWED = new ErrorReply(DOLLAR_ID_NOT_ALLOWED.text.replaceAll('$', '+'));
 const STREAM_GONE = new ErrorReply('UNBLOCKED the stream key no longer exists');
 const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was blocked on no longer exists');
 
@@ -38,7 +38,7 @@ const IDLE_RETRY_MS = 1000;
 const MAX_UNMEASURED_ENTRIES = 1000;
 
 /** One of the streams named in an XREADGROUP request, with its consumer group and the ID to read after. */
-interface Source extends GroupLookup {
+interface StreamSource extends GroupLookup {
   readonly request: ReadRequest;
   /** The ID to read after. The special ID `>`, which asks for new entries, is stored as MAX_STREAM_ID. */
   readonly after: StreamId;
@@ -61,13 +61,13 @@ export const xreadgroup = command(
   },
   (ctx, argv) => {
     const request = readRequest(ctx, 'xreadgroup', argv);
-    const sources: Source[] = [];
-    for (let i = 0; i < request.keys.length; i++) sources.push(sourceOf(ctx, request, i));
+    const sources: StreamSource[] = [];
+    for (let i = 0; i < request.keys.length; i++) sources.push(resolveSource(ctx, request, i));
     checkHeapSpace(sources);
     ctx.effect();
     const flat: Reply[] = [];
     for (const source of sources) {
-      const entries = read(ctx, source);
+      const entries = readStreamSource(ctx, source);
       if (entries !== undefined) flat.push(source.key, entries);
       // As in Redis, reading a consumer's history turns CLAIM off for the streams that follow.
       if (!wantsNewEntries(source)) request.minIdleMs = undefined;
@@ -83,18 +83,18 @@ export const xreadgroup = command(
   },
 );
 
-function sourceOf(ctx: Context, request: ReadRequest, at: number): Source {
+function resolveSource(ctx: Context, request: ReadRequest, at: number): StreamSource {
   const key = request.keys[at] as ByteString;
   const id = request.ids[at] as ByteString;
-  const stream = readStream(ctx, key);
-  const found = groupOf(stream, { key, name: request.group, more: ' in XREADGROUP with GROUP option' });
-  if (id === '$') throw LAST_IS_MEANINGLESS;
-  if (id === '+' && ctx.compat.readsLastEntry) throw BEFORE_LAST_IS_MEANINGLESS;
+  const stream = lookUpStreamForRead(ctx, key);
+  const found = requireGroup(stream, { key, name: request.group, more: ' in XREADGROUP with GROUP option' });
+  if (id === '$') throw DOLLAR_ID_NOT_ALLOWED;
+  if (id === '+' && ctx.compat.readsLastEntry) throw PLUS_ID_NOT_ALLOWED;
   const after = id === '>' ? MAX_STREAM_ID : idArg(id);
   return { request, key, stream: found.stream, group: found.group, after };
 }
 
-function wantsNewEntries({ after }: Source): boolean {
+function wantsNewEntries({ after }: StreamSource): boolean {
   return compareStreamIds(after, MAX_STREAM_ID) === 0;
 }
 
@@ -107,33 +107,33 @@ function hasNewEntries({ stream, group }: GroupLookup): boolean {
  * Checks that the new entries fit into the heap, before any of them is delivered. Otherwise the group would move past
  * entries that the client never receives.
  */
-function checkHeapSpace(sources: readonly Source[]): void {
+function checkHeapSpace(sources: readonly StreamSource[]): void {
   let size = 0;
   for (const { stream, group, request } of sources.filter(wantsNewEntries)) {
     if (Math.min(request.count || stream.size, stream.size) <= MAX_UNMEASURED_ENTRIES) continue;
     let count = 0;
     stream.log.range(nextStreamId(group.lastId) ?? MAX_STREAM_ID, MAX_STREAM_ID, (_id, fields) => {
-      size += entryBytes(fields) + (request.noAck ? 0 : BYTES.member + BYTES.effect);
+      size += entryBytes(fields) + (request.noAck ? 0 : ESTIMATED_BYTES.member + ESTIMATED_BYTES.effect);
       return ++count !== request.count;
     });
   }
-  workMeter.need(size);
+  allocationMeter.reserveOrThrow(size);
 }
 
 /** Reads one stream. Returns undefined if new entries are wanted, but there are none to deliver or claim. */
-function read(ctx: Context, source: Source): Reply | undefined {
+function readStreamSource(ctx: Context, source: StreamSource): Reply | undefined {
   const claimable = wantsNewEntries(source) ? findClaimable(source, ctx.nowMs()) : [];
   if (!wantsNewEntries(source) || claimable.length > 0 || hasNewEntries(source))
-    return serve(ctx, source, claimable);
+    return deliverAndReply(ctx, source, claimable);
   if (ctx.compat.createsConsumersFirst) withConsumer(ctx, source, () => []);
   return undefined;
 }
 
-function serve(ctx: Context, source: Source, claimable: readonly Nack[]): Reply {
+function deliverAndReply(ctx: Context, source: StreamSource, claimable: readonly Nack[]): Reply {
   if (wantsNewEntries(source) || !ctx.compat.propagatesIdleConsumers) ctx.dirty++;
   return withConsumer(ctx, source, (consumer) =>
     wantsNewEntries(source)
-      ? deliver(ctx, source, consumer, claimable)
+      ? deliverEntries(ctx, source, consumer, claimable)
       : redeliverPending(ctx, source, consumer),
   );
 }
@@ -142,7 +142,11 @@ function serve(ctx: Context, source: Source, claimable: readonly Nack[]): Reply 
  * Calls `use` with the request's consumer, creating it if necessary. The creation needn't be propagated if a propagated
  * XCLAIM creates the consumer anyway.
  */
-function withConsumer(ctx: Context, source: Source, use: (consumer: Consumer) => readonly Reply[]): Reply {
+function withConsumer(
+  ctx: Context,
+  source: StreamSource,
+  use: (consumer: Consumer) => readonly Reply[],
+): Reply {
   const { consumer: name, noAck } = source.request;
   ctx.db.willChange(source.key);
   ctx.keyspace.keyUpdated(ctx.db, source.key);
@@ -164,7 +168,7 @@ function withConsumer(ctx: Context, source: Source, use: (consumer: Consumer) =>
 
 /** Returns the pending entries that CLAIM takes over: released ones first, then those that have been idle longest. */
 function findClaimable(
-  { stream, group, request: { minIdleMs, count } }: Source,
+  { stream, group, request: { minIdleMs, count } }: StreamSource,
   nowMs: number,
 ): readonly Nack[] {
   const found: Nack[] = [];
@@ -173,7 +177,7 @@ function findClaimable(
     if (!nack.isIdle(minIdleMs, nowMs)) break;
     if (stream.log.has(nack) && found.push(nack) === count) break;
   }
-  workMeter.need(found.length * (entryBytes([]) + BYTES.effect));
+  allocationMeter.reserveOrThrow(found.length * (entryBytes([]) + ESTIMATED_BYTES.effect));
   return found;
 }
 
@@ -200,9 +204,9 @@ function untilClaimableMs(
  * Returns the claimed entries, followed by those after the group's last delivered ID, which become pending unless NOACK
  * was given. With CLAIM, each entry also has its idle time and its number of earlier deliveries.
  */
-function deliver(
+function deliverEntries(
   ctx: Context,
-  source: Source,
+  source: StreamSource,
   consumer: Consumer,
   claimable: readonly Nack[],
 ): readonly Reply[] {
@@ -215,7 +219,7 @@ function deliver(
   if (count > 0 && entries.length === count) return entries;
   const { lastId } = group;
   stream.log.range(nextStreamId(lastId) ?? MAX_STREAM_ID, MAX_STREAM_ID, (id, fields) => {
-    stream.advance(group, id, compat);
+    stream.advanceGroup(group, id, compat);
     if (!noAck)
       propagateClaim(
         ctx,
@@ -231,7 +235,11 @@ function deliver(
   return entries;
 }
 
-function claim(ctx: Context, source: Source, { nack, consumer }: { nack: Nack; consumer: Consumer }): Reply {
+function claim(
+  ctx: Context,
+  source: StreamSource,
+  { nack, consumer }: { nack: Nack; consumer: Consumer },
+): Reply {
   const nowMs = ctx.nowMs();
   const fields = source.stream.log.get(nack) as readonly ByteString[];
   const reply = [formatStreamId(nack), fields, Math.max(0, nowMs - nack.deliveredAtMs), nack.deliveryCount];
@@ -245,14 +253,14 @@ function claim(ctx: Context, source: Source, { nack, consumer }: { nack: Nack; c
 /** Delivers the consumer's pending entries again. For a deleted entry, only the ID is returned. */
 function redeliverPending(
   ctx: Context,
-  { stream, group, after, request }: Source,
+  { stream, group, after, request }: StreamSource,
   consumer: Consumer,
 ): readonly Reply[] {
   const { pending } = consumer;
   const entries: Reply[] = [];
   for (let nack = pending.after(after); nack !== undefined; nack = pending.after(nack)) {
     const fields = stream.log.get(nack);
-    workMeter.need(entryBytes(fields ?? []));
+    allocationMeter.reserveOrThrow(entryBytes(fields ?? []));
     if (fields === undefined) entries.push([formatStreamId(nack), NULL_ARRAY]);
     else {
       entries.push(entryReply(nack, fields));
@@ -276,5 +284,5 @@ function serveBlocked(ctx: Context, request: ReadRequest, key: ByteString): Repl
   const claimable = findClaimable(source, ctx.nowMs());
   if (claimable.length === 0 && compareStreamIds(stream.lastId, group.lastId) <= 0) return undefined;
   checkHeapSpace([source]);
-  return perStreamReply([key, serve(ctx, source, claimable)], ctx.resp);
+  return perStreamReply([key, deliverAndReply(ctx, source, claimable)], ctx.resp);
 }

@@ -1,11 +1,11 @@
 /**
  * Consumer groups: a group's read position, its consumers, and its pending entries list (PEL) of delivered but
  * unacknowledged entries. Each pending entry (a Nack) is in two lists, the group's and its consumer's. An entry
- * that was released with XNACK has no consumer, and is in `released` instead. Only this file modifies these lists.
+ * that was released with XNACK has no consumer, and is in `releasedEntries` instead. Only this file modifies these lists.
  */
 import type { ByteString } from '../../../../base/bytes.ts';
 import type { StreamId, Uint64 } from '../../../../base/structs/stream-id.ts';
-import { NameList } from './name-list.ts';
+import { SortedNameList } from './name-list.ts';
 import { Consumer, Nack, PendingList } from './pending-list.ts';
 
 export class ConsumerGroup {
@@ -15,16 +15,16 @@ export class ConsumerGroup {
   /** The number of entries that the group has read since the stream was created, or undefined if that is unknown. */
   entriesRead: Uint64 | undefined;
   readonly pending = new PendingList();
-  readonly consumers = new NameList<Consumer>();
+  readonly consumers = new SortedNameList<Consumer>();
   /** The pending entries without a consumer, in the order of their release. */
-  readonly released = new Set<Nack>();
+  readonly releasedEntries = new Set<Nack>();
   /**
    * The other pending entries, longest idle first. Only XREADGROUP CLAIM needs this index, so it is built on first use.
    * It is dropped if XCLAIM backdates a delivery.
    */
   #byIdleTime: Set<Nack> | undefined;
   #latestDeliveryAtMs = 0;
-  #deliveries = 0;
+  #deliverySequence = 0;
 
   constructor(name: ByteString, lastId: StreamId, entriesRead: Uint64 | undefined) {
     this.name = name;
@@ -90,7 +90,7 @@ export class ConsumerGroup {
     this.#detachFromConsumer(nack);
     nack.consumer = undefined;
     nack.deliveredAtMs = 0;
-    this.released.add(nack);
+    this.releasedEntries.add(nack);
     return nack;
   }
 
@@ -103,7 +103,7 @@ export class ConsumerGroup {
 
   /** Yields the pending entries in the order in which XREADGROUP claims them. Don't change them while iterating. */
   *inClaimOrder(): IterableIterator<Nack> {
-    yield* this.released;
+    yield* this.releasedEntries;
     this.#byIdleTime ??= new Set(this.#sortedByIdleTime());
     yield* this.#byIdleTime;
   }
@@ -115,23 +115,24 @@ export class ConsumerGroup {
       const consumerCopy = copy.addConsumer(consumer.name, consumer.seenAtMs);
       consumerCopy.activeAtMs = consumer.activeAtMs;
       for (const nack of consumer.pending)
-        copy.addPending(nack, consumerCopy, nack.deliveredAtMs, nack.deliveryCount).turn = nack.turn;
+        copy.addPending(nack, consumerCopy, nack.deliveredAtMs, nack.deliveryCount).deliverySequence =
+          nack.deliverySequence;
     }
-    for (const nack of this.released) copy.release(nack).deliveryCount = nack.deliveryCount;
-    copy.#deliveries = this.#deliveries;
+    for (const nack of this.releasedEntries) copy.release(nack).deliveryCount = nack.deliveryCount;
+    copy.#deliverySequence = this.#deliverySequence;
     return copy;
   }
 
   #sortedByIdleTime(): readonly Nack[] {
     const owned = [...this.pending].filter(({ consumer }) => consumer !== undefined);
-    owned.sort((a, b) => a.deliveredAtMs - b.deliveredAtMs || a.turn - b.turn);
+    owned.sort((a, b) => a.deliveredAtMs - b.deliveredAtMs || a.deliverySequence - b.deliverySequence);
     this.#latestDeliveryAtMs = owned.at(-1)?.deliveredAtMs ?? 0;
     return owned;
   }
 
   #setDeliveryTime(nack: Nack, deliveredAtMs: number): void {
     nack.deliveredAtMs = deliveredAtMs;
-    nack.turn = ++this.#deliveries;
+    nack.deliverySequence = ++this.#deliverySequence;
     if (this.#byIdleTime === undefined) return;
     if (deliveredAtMs < this.#latestDeliveryAtMs) this.#byIdleTime = undefined;
     else this.#byIdleTime.add(nack);
@@ -140,7 +141,7 @@ export class ConsumerGroup {
 
   /** Removes an entry from every list except the group's PEL. */
   #detachFromConsumer(nack: Nack): void {
-    if (nack.consumer === undefined) this.released.delete(nack);
+    if (nack.consumer === undefined) this.releasedEntries.delete(nack);
     else nack.consumer.pending.remove(nack);
     this.#byIdleTime?.delete(nack);
   }

@@ -9,9 +9,9 @@ import { canonicalUint64, type StreamId, type Uint64 } from '../../../../base/st
 /** The maximum length of a stream ID argument, set by the size of the buffer that Redis parses it in. */
 const MAX_ID_LENGTH = 127;
 /** A number of up to this many digits is always a safe integer. */
-const SAFE_DIGITS = 15;
+const MAX_SAFE_DIGITS = 15;
 const MIN_INT64 = -(2n ** 63n);
-const UINT64 = 2n ** 64n;
+const UINT64_MODULUS = 2n ** 64n;
 
 /** Formats an ID such as `1526919030474-55`. */
 export function formatStreamId(id: StreamId): ByteString {
@@ -29,7 +29,7 @@ export function parseStreamId(given: ByteString, missingSeq: Uint64): StreamId |
 }
 
 /** Parses an ID of the form `ms-*` and returns `ms`. Returns undefined for any other form. */
-export function parseOpenStreamId(given: ByteString): Uint64 | undefined {
+export function parseAutoSequenceId(given: ByteString): Uint64 | undefined {
   const text = asCString(given);
   if (text === undefined || !text.endsWith('-*') || text.indexOf('-') !== text.length - 2) return undefined;
   return parseUint64(text.slice(0, -2));
@@ -43,22 +43,22 @@ function asCString(given: ByteString): string | undefined {
 
 function parseUint64(text: string): Uint64 | undefined {
   const { length } = text;
-  if (length === 0 || length > SAFE_DIGITS) return parseLenient(text);
+  if (length === 0 || length > MAX_SAFE_DIGITS) return parseLikeStrtoull(text);
   let value = 0;
   for (let i = 0; i < length; i++) {
     const digit = text.charCodeAt(i) - 48;
-    if (digit < 0 || digit > 9) return parseLenient(text);
+    if (digit < 0 || digit > 9) return parseLikeStrtoull(text);
     value = value * 10 + digit;
   }
   return value;
 }
 
 /** Reads what C's strtoull accepts, except a negative number that fits in an int64. */
-function parseLenient(text: string): Uint64 | undefined {
+function parseLikeStrtoull(text: string): Uint64 | undefined {
   const [, sign, digits] = /^[\t-\r ]*([+-]?)([0-9]+)$/.exec(text) ?? [];
   if (digits === undefined) return undefined;
   const magnitude = BigInt(digits);
-  if (magnitude >= UINT64) return undefined;
+  if (magnitude >= UINT64_MODULUS) return undefined;
   if (sign !== '-') return canonicalUint64(magnitude);
   if (/^-[1-9]/.test(text) && -magnitude >= MIN_INT64) return undefined;
   return canonicalUint64(BigInt.asUintN(64, -magnitude));

@@ -1,15 +1,15 @@
 /**
- * NameList: consumer groups or consumers, sorted bytewise by name, as Redis lists them. A sorted array is enough,
+ * SortedNameList: consumer groups or consumers, sorted bytewise by name, as Redis lists them. A sorted array is enough,
  * because there are few of them and they rarely change.
  */
 import type { ByteString } from '../../../../base/bytes.ts';
 
-/** An item that can be stored in a NameList. */
+/** An item that can be stored in a SortedNameList. */
 export interface Named {
   readonly name: ByteString;
 }
 
-export class NameList<T extends Named> {
+export class SortedNameList<T extends Named> {
   readonly #items: T[] = [];
 
   get size(): number {

@@ -18,7 +18,7 @@ export class Nack implements StreamId {
   deliveredAtMs: number;
   deliveryCount: Uint64;
   /** The group's count of deliveries when this entry was last delivered. It orders entries with the same time. */
-  turn = 0;
+  deliverySequence = 0;
 
   constructor(
     id: StreamId,
@@ -47,9 +47,9 @@ export class Nack implements StreamId {
 }
 
 /** A leaf array that grows beyond this length is split in two. */
-const LEAF_LIMIT = 128;
+const MAX_LEAF_LENGTH = 128;
 /** Adjacent leaves are merged if their combined length is at most this. */
-const MERGE_LIMIT = LEAF_LIMIT / 2;
+const MAX_MERGED_LEAF_LENGTH = MAX_LEAF_LENGTH / 2;
 
 export class PendingList {
   /** The sorted leaf arrays, in order. A leaf is never empty. */
@@ -75,7 +75,7 @@ export class PendingList {
 
   /** Returns the first entry whose ID is at least `id`. */
   ceiling(id: StreamId): Nack | undefined {
-    const index = this.#leafOf(id);
+    const index = this.#leafIndexOf(id);
     const leaf = this.#leaves[index];
     if (leaf === undefined) return undefined;
     const at = lowerBound(leaf, id);
@@ -84,7 +84,7 @@ export class PendingList {
 
   /** Returns the first entry whose ID is greater than `id`. */
   after(id: StreamId): Nack | undefined {
-    const index = this.#leafOf(id);
+    const index = this.#leafIndexOf(id);
     const leaf = this.#leaves[index];
     if (leaf === undefined) return undefined;
     let at = lowerBound(leaf, id);
@@ -101,15 +101,15 @@ export class PendingList {
       this.#append(nack);
       return;
     }
-    const index = this.#leafOf(nack);
+    const index = this.#leafIndexOf(nack);
     const leaf = this.#leaves[index] as Nack[];
     leaf.splice(lowerBound(leaf, nack), 0, nack);
-    if (leaf.length > LEAF_LIMIT) this.#leaves.splice(index + 1, 0, leaf.splice(leaf.length >>> 1));
+    if (leaf.length > MAX_LEAF_LENGTH) this.#leaves.splice(index + 1, 0, leaf.splice(leaf.length >>> 1));
   }
 
   /** Removes and returns the entry with this ID, or returns undefined if there is none. */
   remove(id: StreamId): Nack | undefined {
-    const index = this.#leafOf(id);
+    const index = this.#leafIndexOf(id);
     const leaf = this.#leaves[index];
     if (leaf === undefined) return undefined;
     const at = lowerBound(leaf, id);
@@ -129,19 +129,19 @@ export class PendingList {
 
   #append(nack: Nack): void {
     const leaf = this.#leaves.at(-1);
-    if (leaf === undefined || leaf.length >= LEAF_LIMIT) this.#leaves.push([nack]);
+    if (leaf === undefined || leaf.length >= MAX_LEAF_LENGTH) this.#leaves.push([nack]);
     else leaf.push(nack);
   }
 
   #mergeWithNext(index: number, leaf: Nack[]): void {
     const next = this.#leaves[index + 1];
-    if (next === undefined || leaf.length + next.length > MERGE_LIMIT) return;
+    if (next === undefined || leaf.length + next.length > MAX_MERGED_LEAF_LENGTH) return;
     for (const nack of next) leaf.push(nack);
     this.#leaves.splice(index + 1, 1);
   }
 
   /** Returns the index of the last leaf that starts at or before `id`, or 0 if every leaf starts after it. */
-  #leafOf(id: StreamId): number {
+  #leafIndexOf(id: StreamId): number {
     let low = 0;
     let high = this.#leaves.length;
     while (low < high) {

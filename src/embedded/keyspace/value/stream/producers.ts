@@ -13,7 +13,7 @@ const SWEEP_INTERVAL_MS = 1000;
 
 type RecentIds = Map<ByteString, StreamId>;
 
-export class Producers {
+export class IdempotentProducers {
   durationSeconds: number;
   /** The maximum number of IDs for each producer. */
   maxSize: number;
@@ -23,7 +23,7 @@ export class Producers {
   duplicateCount: Uint64 = 0;
   /** The number of IDs remembered now, for all producers together. */
   idCount = 0;
-  #byName: Map<ByteString, RecentIds> | undefined;
+  #idsByProducer: Map<ByteString, RecentIds> | undefined;
   #sweptAtMs = 0;
 
   constructor(durationSeconds = DEFAULT_IDMP_LIMIT, maxSize = DEFAULT_IDMP_LIMIT) {
@@ -33,7 +33,7 @@ export class Producers {
 
   /** The number of producers that have a remembered ID. */
   get size(): number {
-    return this.#byName?.size ?? 0;
+    return this.#idsByProducer?.size ?? 0;
   }
 
   get hasDefaultLimits(): boolean {
@@ -41,20 +41,20 @@ export class Producers {
   }
 
   /** Returns each producer with its IDs, sorted bytewise by name. */
-  sorted(): readonly (readonly [name: ByteString, ids: ReadonlyMap<ByteString, StreamId>])[] {
-    return [...(this.#byName ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+  sortedByName(): readonly (readonly [name: ByteString, ids: ReadonlyMap<ByteString, StreamId>])[] {
+    return [...(this.#idsByProducer ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
   /** Returns the ID of the entry that a message created, if it is still remembered. */
-  find(producer: ByteString, message: ByteString): StreamId | undefined {
-    return this.#byName?.get(producer)?.get(message);
+  findEntryId(producer: ByteString, message: ByteString): StreamId | undefined {
+    return this.#idsByProducer?.get(producer)?.get(message);
   }
 
   /** Remembers a message as the producer's newest, and forgets its oldest one if there are too many. */
-  remember(producer: ByteString, message: ByteString, entry: StreamId): void {
-    this.#byName ??= new Map();
-    const ids: RecentIds = this.#byName.get(producer) ?? new Map();
-    this.#byName.set(producer, ids);
+  recordMessage(producer: ByteString, message: ByteString, entry: StreamId): void {
+    this.#idsByProducer ??= new Map();
+    const ids: RecentIds = this.#idsByProducer.get(producer) ?? new Map();
+    this.#idsByProducer.set(producer, ids);
     this.idCount -= ids.size;
     ids.delete(message);
     ids.set(message, entry);
@@ -63,38 +63,39 @@ export class Producers {
   }
 
   /** Forgets the expired IDs of one producer, and from time to time those of the others, which may have gone idle. */
-  expireOf(producer: ByteString, nowMs: number): void {
+  expireIdsOfProducer(producer: ByteString, nowMs: number): void {
     if (nowMs - this.#sweptAtMs >= SWEEP_INTERVAL_MS) this.expireAll(nowMs);
-    else this.#expire(producer, nowMs);
+    else this.#removeExpiredIds(producer, nowMs);
   }
 
   expireAll(nowMs: number): void {
     this.#sweptAtMs = nowMs;
-    for (const producer of this.#byName?.keys() ?? []) this.#expire(producer, nowMs);
+    for (const producer of this.#idsByProducer?.keys() ?? []) this.#removeExpiredIds(producer, nowMs);
   }
 
   clear(): void {
-    this.#byName = undefined;
+    this.#idsByProducer = undefined;
     this.idCount = 0;
   }
 
-  clone(): Producers {
-    const copy = new Producers(this.durationSeconds, this.maxSize);
+  clone(): IdempotentProducers {
+    const copy = new IdempotentProducers(this.durationSeconds, this.maxSize);
     copy.addedCount = this.addedCount;
     copy.duplicateCount = this.duplicateCount;
     copy.idCount = this.idCount;
-    copy.#byName = this.#byName && new Map([...this.#byName].map(([name, ids]) => [name, new Map(ids)]));
+    copy.#idsByProducer =
+      this.#idsByProducer && new Map([...this.#idsByProducer].map(([name, ids]) => [name, new Map(ids)]));
     return copy;
   }
 
-  #expire(producer: ByteString, nowMs: number): void {
-    const ids = this.#byName?.get(producer);
+  #removeExpiredIds(producer: ByteString, nowMs: number): void {
+    const ids = this.#idsByProducer?.get(producer);
     if (ids === undefined) return;
     for (const [message, { ms }] of ids) {
       if (ms > nowMs - this.durationSeconds * 1000) return;
       ids.delete(message);
       this.idCount--;
     }
-    this.#byName?.delete(producer);
+    this.#idsByProducer?.delete(producer);
   }
 }

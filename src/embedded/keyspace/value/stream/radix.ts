@@ -13,7 +13,7 @@ const KEY_BYTES = 16;
  * The depth assigned to the tree's root. A node's depth is its byte offset in the key, so -1 puts the root before the
  * first byte.
  */
-const ROOT = -1;
+const ROOT_DEPTH = -1;
 
 /**
  * Counts the nodes of a radix tree that contains the given IDs, which must be sorted and unique.
@@ -23,30 +23,30 @@ const ROOT = -1;
  * because only then is its parent known.
  */
 export function radixNodeCount(ids: Iterable<StreamId>): number {
-  const open: number[] = [ROOT];
+  const open: number[] = [ROOT_DEPTH];
   let previous: StreamId | undefined;
   let nodes = 0;
   for (const id of ids) {
-    if (previous !== undefined) nodes += closeDownTo(sharedBytes(previous, id), open);
+    if (previous !== undefined) nodes += popDeeperBranches(commonPrefixBytes(previous, id), open);
     previous = id;
   }
-  return previous === undefined ? 1 : nodes + closeDownTo(ROOT, open);
+  return previous === undefined ? 1 : nodes + popDeeperBranches(ROOT_DEPTH, open);
 }
 
 /**
  * Pops the branch points deeper than `depth` from `open`, since no later ID can pass through them. Returns the number
  * of nodes that this completes: the previous ID's leaf, the popped branch points, and the runs of bytes between them.
  */
-function closeDownTo(depth: number, open: number[]): number {
+function popDeeperBranches(depth: number, open: number[]): number {
   let nodes = 0;
   let below = KEY_BYTES;
   while ((open.at(-1) as number) > depth) {
     const fork = open.pop() as number;
-    nodes += withRun(below, fork);
+    nodes += countNodesOnEdge(below, fork);
     below = fork;
   }
   if (open.at(-1) !== depth) open.push(depth);
-  return nodes + withRun(below, depth);
+  return nodes + countNodesOnEdge(below, depth);
 }
 
 /**
@@ -54,16 +54,16 @@ function closeDownTo(depth: number, open: number[]): number {
  * branch point at depth `fork`. The parent stores the first of those bytes itself, so a gap of one byte needs no extra
  * node.
  */
-function withRun(below: number, fork: number): number {
+function countNodesOnEdge(below: number, fork: number): number {
   return below > fork + 1 ? 2 : 1;
 }
 
 /** How many leading bytes two different ids share. */
-function sharedBytes(a: StreamId, b: StreamId): number {
-  return a.ms === b.ms ? 8 + sharedOfHalf(a.seq, b.seq) : sharedOfHalf(a.ms, b.ms);
+function commonPrefixBytes(a: StreamId, b: StreamId): number {
+  return a.ms === b.ms ? 8 + commonPrefixBytesOfUint64(a.seq, b.seq) : commonPrefixBytesOfUint64(a.ms, b.ms);
 }
 
-function sharedOfHalf(a: Uint64, b: Uint64): number {
+function commonPrefixBytesOfUint64(a: Uint64, b: Uint64): number {
   const high = highWord(a) ^ highWord(b);
   return high !== 0 ? Math.clz32(high) >>> 3 : 4 + (Math.clz32(lowWord(a) ^ lowWord(b)) >>> 3);
 }

@@ -17,8 +17,8 @@ import type { SizeLimits } from '../size-limits.ts';
 import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from '../value.ts';
 import { sampledStringBytes } from '../value-size.ts';
 import type { ConsumerGroup } from './group.ts';
-import { NameList } from './name-list.ts';
-import { Producers } from './producers.ts';
+import { SortedNameList } from './name-list.ts';
+import { IdempotentProducers } from './producers.ts';
 
 /** The limits of a chunk, read from the configuration at each append. */
 class ConfiguredLimits implements StreamLimits {
@@ -38,7 +38,7 @@ class ConfiguredLimits implements StreamLimits {
 }
 
 /** The version differences that affect how a group's lag is computed. */
-type LagRule = Pick<Differences, 'countsReadFromLast' | 'knowsLagOfRest'>;
+type LagCompat = Pick<Differences, 'countsReadFromLast' | 'knowsLagOfRest'>;
 
 export class Stream implements ObjectValue {
   readonly type = 'stream';
@@ -50,11 +50,11 @@ export class Stream implements ObjectValue {
   /** How many entries were ever added. */
   entriesAdded: Uint64 = 0;
   /** The idempotency IDs of `XADD IDMP`. */
-  readonly producers: Producers;
+  readonly producers: IdempotentProducers;
   /** The consumer groups. Undefined until the first one is created. */
-  #groups: NameList<ConsumerGroup> | undefined;
+  #groups: SortedNameList<ConsumerGroup> | undefined;
 
-  constructor(log: StreamLog, producers = new Producers()) {
+  constructor(log: StreamLog, producers = new IdempotentProducers()) {
     this.log = log;
     this.producers = producers;
   }
@@ -62,8 +62,8 @@ export class Stream implements ObjectValue {
   /**
    * Creates a stream that uses the configured chunk limits, optionally from the chunks of an RDB file or DUMP payload.
    */
-  static under(config: SizeLimits, chunks: readonly StreamChunk[] = []): Stream {
-    const producers = new Producers(config['stream-idmp-duration'], config['stream-idmp-maxsize']);
+  static withConfig(config: SizeLimits, chunks: readonly StreamChunk[] = []): Stream {
+    const producers = new IdempotentProducers(config['stream-idmp-duration'], config['stream-idmp-maxsize']);
     return new Stream(StreamLog.fromChunks(chunks, new ConfiguredLimits(config)), producers);
   }
 
@@ -86,7 +86,7 @@ export class Stream implements ObjectValue {
 
   /** Adds a group. The name must not be in use. */
   addGroup(group: ConsumerGroup): void {
-    this.#groups ??= new NameList();
+    this.#groups ??= new SortedNameList();
     this.#groups.add(group);
   }
 
@@ -98,7 +98,7 @@ export class Stream implements ObjectValue {
   append(id: StreamId, fields: readonly ByteString[]): void {
     this.log.append(id, fields);
     this.lastId = id;
-    this.entriesAdded = plus(this.entriesAdded, 1);
+    this.entriesAdded = addUint64(this.entriesAdded, 1);
   }
 
   /** Deletes an entry and updates `maxDeletedId`. Returns false if the entry doesn't exist. */
@@ -121,23 +121,26 @@ export class Stream implements ObjectValue {
   }
 
   /** Advances a group past an entry that it has read. `id` must be greater than the group's last delivered ID. */
-  advance(group: ConsumerGroup, id: StreamId, rule: LagRule): void {
+  advanceGroup(group: ConsumerGroup, id: StreamId, rule: LagCompat): void {
     const isCounted = rule.countsReadFromLast
-      ? compareStreamIds(group.lastId, this.firstId()) >= 0 && !this.#hasGapAfter(group.lastId)
-      : !this.#hasGapFrom(id);
-    if (group.entriesRead !== undefined && isCounted) group.entriesRead = plus(group.entriesRead, 1);
-    else if (this.entriesAdded !== 0) group.entriesRead = this.#positionBy(rule, id);
+      ? compareStreamIds(group.lastId, this.firstId()) >= 0 && !this.#hasDeletionFrom(group.lastId)
+      : !this.#hasInteriorDeletionFrom(id);
+    if (group.entriesRead !== undefined && isCounted) group.entriesRead = addUint64(group.entriesRead, 1);
+    else if (this.entriesAdded !== 0) group.entriesRead = this.#entriesAddedUpToForCompat(rule, id);
     group.lastId = id;
   }
 
   /** Returns the number of entries that a group has yet to read, or undefined if deletions make that unknown. */
-  lagOf(group: ConsumerGroup, rule: LagRule): Uint64 | undefined {
+  lagOf(group: ConsumerGroup, rule: LagCompat): Uint64 | undefined {
     const { lastId, entriesRead } = group;
     if (this.entriesAdded === 0) return 0;
     if (rule.knowsLagOfRest && (this.size === 0 || this.#precedesAllEntries(lastId))) return this.size;
-    const hasGap = rule.countsReadFromLast ? this.#hasGapAfter(lastId) : this.#hasGapFrom(lastId);
-    const read = entriesRead !== undefined && !hasGap ? entriesRead : this.#positionBy(rule, lastId);
-    return read === undefined ? undefined : minus(this.entriesAdded, read);
+    const hasGap = rule.countsReadFromLast
+      ? this.#hasDeletionFrom(lastId)
+      : this.#hasInteriorDeletionFrom(lastId);
+    const read =
+      entriesRead !== undefined && !hasGap ? entriesRead : this.#entriesAddedUpToForCompat(rule, lastId);
+    return read === undefined ? undefined : subtractUint64(this.entriesAdded, read);
   }
 
   /** Whether all remaining entries come after both `id` and the highest deleted ID. */
@@ -147,12 +150,12 @@ export class Stream implements ObjectValue {
   }
 
   /**
-   * Like `positionOf`, but follows the imitated version. Newer versions return undefined (unknown) for any ID lower
+   * Like `entriesAddedUpTo`, but follows the imitated version. Newer versions return undefined (unknown) for any ID lower
    * than the highest deleted ID, even if the deleted entry was at the start of the stream.
    */
-  #positionBy({ countsReadFromLast }: LagRule, id: StreamId): Uint64 | undefined {
+  #entriesAddedUpToForCompat({ countsReadFromLast }: LagCompat, id: StreamId): Uint64 | undefined {
     const isBeforeGap = this.size > 0 && !isZero(id) && compareStreamIds(id, this.maxDeletedId) < 0;
-    return countsReadFromLast && isBeforeGap ? undefined : this.positionOf(id);
+    return countsReadFromLast && isBeforeGap ? undefined : this.entriesAddedUpTo(id);
   }
 
   encoding(): string {
@@ -176,19 +179,19 @@ export class Stream implements ObjectValue {
   }
 
   /** Whether an entry with an ID of at least `id` has been deleted. */
-  #hasGapAfter(id: StreamId): boolean {
+  #hasDeletionFrom(id: StreamId): boolean {
     return this.size > 0 && !isZero(this.maxDeletedId) && compareStreamIds(id, this.maxDeletedId) <= 0;
   }
 
   /** Whether an entry at or after `id` may have been deleted, ignoring deletions before the first remaining entry. */
-  #hasGapFrom(id: StreamId): boolean {
+  #hasInteriorDeletionFrom(id: StreamId): boolean {
     if (this.size === 0 || isZero(this.maxDeletedId)) return false;
     if (compareStreamIds(id, this.maxDeletedId) > 0) return false;
     return compareStreamIds(this.firstId(), this.maxDeletedId) <= 0;
   }
 
   /** Returns the number of entries ever added up to `id`, or undefined if deletions make that unknown. */
-  positionOf(id: StreamId): Uint64 | undefined {
+  entriesAddedUpTo(id: StreamId): Uint64 | undefined {
     if (this.entriesAdded === 0) return 0;
     const toLast = compareStreamIds(id, this.lastId);
     if (this.size === 0 && toLast <= 0) return this.entriesAdded;
@@ -198,17 +201,17 @@ export class Stream implements ObjectValue {
     if (!isZero(this.maxDeletedId) && compareStreamIds(this.maxDeletedId, first) >= 0) return undefined;
     const toFirst = compareStreamIds(id, first);
     if (toFirst > 0) return undefined;
-    return minus(this.entriesAdded, toFirst < 0 ? this.size : this.size - 1);
+    return subtractUint64(this.entriesAdded, toFirst < 0 ? this.size : this.size - 1);
   }
 }
 
 /** Looks up a stream for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readStream(keys: KeySource, key: ByteString): Stream | undefined {
+export function lookUpStreamForRead(keys: KeySource, key: ByteString): Stream | undefined {
   return expectClass(keys.db.read(key), Stream);
 }
 
 /** Looks up a stream for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeStream(keys: KeySource, key: ByteString): Stream | undefined {
+export function lookUpStreamForWrite(keys: KeySource, key: ByteString): Stream | undefined {
   return expectClass(keys.db.write(key), Stream);
 }
 
@@ -224,12 +227,12 @@ function isZero(id: StreamId): boolean {
 }
 
 /** Adds to a 64-bit counter. */
-export function plus(value: Uint64, step: number): Uint64 {
+export function addUint64(value: Uint64, step: number): Uint64 {
   if (typeof value === 'number' && value < Number.MAX_SAFE_INTEGER - step) return value + step;
   return canonicalUint64(BigInt(value) + BigInt(step));
 }
 
-function minus(value: Uint64, other: Uint64): Uint64 {
+function subtractUint64(value: Uint64, other: Uint64): Uint64 {
   if (typeof value === 'number' && typeof other === 'number') return value - other;
   const difference = BigInt(value) - BigInt(other);
   return difference < 0 ? difference : canonicalUint64(difference);

@@ -3,11 +3,11 @@
  * is off.
  */
 import { type ByteString, bytes } from '../../../../base/bytes.ts';
-import type { GradualWalk } from '../../../../base/structs/hash-table/walk.ts';
+import type { IncrementalWalk } from '../../../../base/structs/hash-table/walk.ts';
 import type { Core } from '../../../core/core.ts';
 import type { Serializer } from '../../../core/port/serializer.ts';
 import type { WalkedKey } from '../../../keyspace/key-walk.ts';
-import { typed } from '../../../keyspace/typed-value.ts';
+import { asTypedValue } from '../../../keyspace/typed-value.ts';
 import { HashValue } from '../../../keyspace/value/hash.ts';
 import { ListValue } from '../../../keyspace/value/list.ts';
 import { SetValue } from '../../../keyspace/value/set.ts';
@@ -16,10 +16,10 @@ import { textOf } from '../../../keyspace/value/string.ts';
 import type { Value } from '../../../keyspace/value/value.ts';
 import type { ZSetValue } from '../../../keyspace/value/zset.ts';
 import { ANY_DATABASE } from '../../../wire/command-stream.ts';
-import type { DatasetForm, LargeValue } from '../../snapshot/dataset-form.ts';
+import type { DatasetEncoder, LargeValueWriter } from '../../snapshot/dataset-form.ts';
 import { Batch } from '../file/batch.ts';
-import { ItemCommands, type WriteCommand } from './item-commands.ts';
-import { LongString } from './long-string.ts';
+import { VariadicCommandWriter, type WriteCommand } from './item-commands.ts';
+import { LongStringWriter } from './long-string.ts';
 import { commandsAfterEntries, writeEntries, writeStream } from './stream-commands.ts';
 
 /** The chunk size. Writing one chunk takes about a millisecond. */
@@ -27,9 +27,9 @@ const CHUNK_BYTES = 64 * 1024;
 
 type Collection = ListValue | SetValue | HashValue | ZSetValue;
 
-export class CommandForm implements DatasetForm {
+export class CommandEncoder implements DatasetEncoder {
   /** There is no checksum for the whole file, because each batch has its own. */
-  readonly sum = undefined;
+  readonly checksum = undefined;
   readonly #core: Core;
   readonly #batch = new Batch();
   /** For each database, a function that adds a command to the batch. */
@@ -51,7 +51,7 @@ export class CommandForm implements DatasetForm {
    */
   take(): Buffer | undefined {
     const batch = this.#batch;
-    batch.forgetDatabase();
+    batch.resetSelectedDatabase();
     if (batch.isEmpty) return undefined;
     const taken = Buffer.from(batch.seal());
     batch.clear();
@@ -60,14 +60,14 @@ export class CommandForm implements DatasetForm {
 
   begin(): void {
     const { config, world, scripts } = this.#core;
-    if (config['aof-timestamp-enabled']) this.#batch.time(Math.floor(world.nowMs() / 1000));
+    if (config['aof-timestamp-enabled']) this.#batch.annotateTimestamp(Math.floor(world.nowMs() / 1000));
     for (const { source } of scripts.get()?.functions.libraries() ?? [])
       this.#batch.add([{ db: ANY_DATABASE, argv: [bytes('FUNCTION'), bytes('LOAD'), source] }]);
   }
 
-  key(index: number, { key, value, expiresAtMs }: WalkedKey): void {
+  writeKey(index: number, { key, value, expiresAtMs }: WalkedKey): void {
     const write = this.#writers[index] as WriteCommand;
-    const form = formOf(value);
+    const form = chooseRepresentation(value);
     if (form.kind === 'string') write([bytes('SET'), key, form.text]);
     else if (form.kind === 'stream') writeStream(write, key, form.value, this.#core.config);
     else if (form.kind === 'collection') writeCollection(write, key, form.value);
@@ -75,12 +75,13 @@ export class CommandForm implements DatasetForm {
     if (expiresAtMs !== undefined) write(expiryCommand(key, expiresAtMs));
   }
 
-  large(index: number, { key, value, expiresAtMs }: WalkedKey): LargeValue | undefined {
-    const form = formOf(value);
+  beginLargeValue(index: number, { key, value, expiresAtMs }: WalkedKey): LargeValueWriter | undefined {
+    const form = chooseRepresentation(value);
     if (form.kind === 'payload') return undefined;
     const write = this.#writers[index] as WriteCommand;
     const expiry = expiresAtMs === undefined ? undefined : expiryCommand(key, expiresAtMs);
-    if (form.kind === 'string') return new LongString(form.text, { database: index, key, expiry });
+    if (form.kind === 'string')
+      return new LongStringWriter(form.text, { database: index, key, expiryCommand: expiry });
     const walk =
       form.kind === 'stream'
         ? walkStream(write, key, form.value, this.#core.config)
@@ -103,15 +104,15 @@ export class CommandForm implements DatasetForm {
 }
 
 /** The commands that recreate a value. A `payload` is written as one RESTORE command. */
-type ValueForm =
+type ValueRepresentation =
   | { readonly kind: 'string'; readonly text: ByteString }
   | { readonly kind: 'stream'; readonly value: Stream }
   | { readonly kind: 'collection'; readonly value: Collection }
   | { readonly kind: 'payload' };
 
-function formOf(stored: Value): ValueForm {
+function chooseRepresentation(stored: Value): ValueRepresentation {
   if (typeof stored !== 'object') return { kind: 'string', text: textOf(stored) };
-  const value = typed(stored);
+  const value = asTypedValue(stored);
   switch (value.type) {
     case 'string':
       return { kind: 'string', text: textOf(value) };
@@ -133,14 +134,14 @@ function expiryCommand(key: ByteString, atMs: number): readonly ByteString[] {
 }
 
 function writeCollection(write: WriteCommand, key: ByteString, value: Collection): void {
-  const items = new ItemCommands(write, key, value);
-  if (value instanceof ListValue) for (const element of value.items) items.single(element);
-  else if (value instanceof SetValue) for (const member of value.members()) items.single(member);
+  const items = new VariadicCommandWriter(write, key, value);
+  if (value instanceof ListValue) for (const element of value.items) items.addItem(element);
+  else if (value instanceof SetValue) for (const member of value.members()) items.addItem(member);
   else if (value instanceof HashValue)
-    for (let at = 0; at < value.size; at++) items.pair(value.fieldAt(at), value.valueAt(at));
-  else value.entries.range(0, value.size, items.scored);
-  items.end();
-  if (value instanceof HashValue && value.expires) writeFieldExpiries(write, key, value);
+    for (let at = 0; at < value.size; at++) items.addPair(value.fieldAt(at), value.valueAt(at));
+  else value.entries.range(0, value.size, items.addScoredMember);
+  items.flush();
+  if (value instanceof HashValue && value.hasFieldTtls) writeFieldExpiries(write, key, value);
 }
 
 /** Writes the TTLs of hash fields as Redis 7.4 does. */
@@ -152,29 +153,29 @@ function writeFieldExpiries(write: WriteCommand, key: ByteString, value: HashVal
 }
 
 /** An incremental walk over a value's elements. `end` releases the value, even before the walk is complete. */
-interface ContentWalk extends GradualWalk {
+interface ContentWalk extends IncrementalWalk {
   readonly end: () => void;
 }
 
 /** Returns undefined if the value's encoding doesn't support an incremental walk. */
 function walkCollection(write: WriteCommand, key: ByteString, value: Collection): ContentWalk | undefined {
-  const items = new ItemCommands(write, key, value);
+  const items = new VariadicCommandWriter(write, key, value);
   const walk = startWalk(value, items);
   if (walk === undefined) return undefined;
   return {
     step: (isFull) => {
       if (walk.step(isFull)) return true;
-      items.end();
+      items.flush();
       return false;
     },
     end: () => (value instanceof ListValue ? value.items : value).endWalk(),
   };
 }
 
-function startWalk(value: Collection, items: ItemCommands): GradualWalk | undefined {
-  if (value instanceof ListValue) return value.items.startWalk(items.single);
-  if (value instanceof SetValue) return value.startWalk(items.single);
-  return value instanceof HashValue ? value.startWalk(items.pair) : value.startWalk(items.scored);
+function startWalk(value: Collection, items: VariadicCommandWriter): IncrementalWalk | undefined {
+  if (value instanceof ListValue) return value.items.startWalk(items.addItem);
+  if (value instanceof SetValue) return value.startWalk(items.addItem);
+  return value instanceof HashValue ? value.startWalk(items.addPair) : value.startWalk(items.addScoredMember);
 }
 
 /** Writes a stream incrementally. Its counters and consumer groups are captured now, and written after the entries. */

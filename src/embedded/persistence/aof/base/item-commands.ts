@@ -17,9 +17,9 @@ const MAX_BYTES = 64 * 1024;
 /** The number of arguments before the items: the command name and the key. */
 const HEAD_ARGUMENTS = 2;
 
-export class ItemCommands {
+export class VariadicCommandWriter {
   readonly #write: WriteCommand;
-  readonly #head: readonly [ByteString, ByteString];
+  readonly #commandAndKey: readonly [ByteString, ByteString];
   readonly #maxArguments: number;
   #args: ByteString[];
   #bytes = 0;
@@ -28,42 +28,42 @@ export class ItemCommands {
   constructor(write: WriteCommand, key: ByteString, value: Value) {
     const isSingle = value instanceof ListValue || value instanceof SetValue;
     this.#write = write;
-    this.#head = [bytes(commandFor(value)), key];
+    this.#commandAndKey = [bytes(addCommandNameFor(value)), key];
     this.#maxArguments = HEAD_ARGUMENTS + MAX_ITEMS * (isSingle ? 1 : 2);
-    this.#args = [...this.#head];
+    this.#args = [...this.#commandAndKey];
   }
 
   /** Adds an element or a member. */
-  readonly single = (item: ByteString): void => {
+  readonly addItem = (item: ByteString): void => {
     this.#args.push(item);
-    this.#added(item.length);
+    this.#afterItemAdded(item.length);
   };
 
   /** Adds a field with its value. */
-  readonly pair = (field: ByteString, value: ByteString): void => {
+  readonly addPair = (field: ByteString, value: ByteString): void => {
     this.#args.push(field, value);
-    this.#added(field.length + value.length);
+    this.#afterItemAdded(field.length + value.length);
   };
 
   /** Adds a member with its score. */
-  readonly scored = (score: number, member: ByteString): void => {
-    this.pair(formatG(score, 17), member);
+  readonly addScoredMember = (score: number, member: ByteString): void => {
+    this.addPair(formatG(score, 17), member);
   };
 
   /** Writes the pending items. */
-  end(): void {
+  flush(): void {
     if (this.#args.length > HEAD_ARGUMENTS) this.#write(this.#args);
-    this.#args = [...this.#head];
+    this.#args = [...this.#commandAndKey];
     this.#bytes = 0;
   }
 
-  #added(length: number): void {
+  #afterItemAdded(length: number): void {
     this.#bytes += length;
-    if (this.#args.length >= this.#maxArguments || this.#bytes >= MAX_BYTES) this.end();
+    if (this.#args.length >= this.#maxArguments || this.#bytes >= MAX_BYTES) this.flush();
   }
 }
 
-function commandFor(value: Value): string {
+function addCommandNameFor(value: Value): string {
   if (value instanceof ListValue) return 'RPUSH';
   if (value instanceof SetValue) return 'SADD';
   return value instanceof ZSetValue ? 'ZADD' : 'HMSET';

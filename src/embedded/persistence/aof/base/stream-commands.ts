@@ -43,7 +43,7 @@ function* commandsOfProducers(
     durationSeconds === config['stream-idmp-duration'] && maxSize === config['stream-idmp-maxsize'];
   if (!hasDefaultLimits || !isConfigured)
     yield argvOf('XCFGSET', key, 'IDMP-DURATION', String(durationSeconds), 'IDMP-MAXSIZE', String(maxSize));
-  for (const [producer, ids] of producers.sorted())
+  for (const [producer, ids] of producers.sortedByName())
     for (const [name, entry] of ids)
       if (log.has(entry)) yield argvOf('XIDMPRECORD', key, producer, name, formatStreamId(entry));
 }
@@ -54,7 +54,7 @@ function* commandsOfGroup(key: ByteString, group: ConsumerGroup): Iterable<Argv>
   for (const consumer of group.consumers)
     if (consumer.pending.size === 0) yield argvOf('XGROUP', 'CREATECONSUMER', key, group.name, consumer.name);
     else yield* commandsOfPending(key, group, consumer);
-  for (const nack of group.released) {
+  for (const nack of group.releasedEntries) {
     const options = ['RETRYCOUNT', String(nack.deliveryCount), 'FORCE'];
     yield argvOf('XNACK', key, group.name, 'FAIL', 'IDS', '1', formatStreamId(nack), ...options);
   }

@@ -4,11 +4,11 @@
  */
 import type { ByteString } from '../../../../base/bytes.ts';
 import { InputFile } from '../../disk/input-file.ts';
-import { type Procedure, perform } from '../../disk/operation.ts';
-import { CHECKSUM_LINE, CHECKSUM_LINE_LENGTH, isChecksumLine } from './batch.ts';
-import { hasChecksum } from './checksum.ts';
+import { type DiskProcedure, perform } from '../../disk/operation.ts';
+import { CHECKSUM_LINE_LENGTH, CHECKSUM_LINE_PATTERN, isChecksumLine } from './batch.ts';
+import { matchesChecksum } from './checksum.ts';
 import { CommandReader } from './command-reader.ts';
-import { isSelect, wasContinued, wasTruncated } from './corruption.ts';
+import { isSelect, wasAppendedAfterCrash, wasTruncated } from './corruption.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 /** An unreadable tail longer than this can't result from one crash, so it is treated as corruption. */
@@ -18,7 +18,7 @@ const MAX_TRUNCATED_TAIL_BYTES = 256 * 1024 * 1024;
  * batch.
  */
 const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
-const ANNOTATION_MARK = 35;
+const ANNOTATION_PREFIX_BYTE = 35;
 
 /** A single command, or the commands of one transaction. */
 export type CommandGroup = readonly (readonly ByteString[])[];
@@ -53,17 +53,17 @@ export function* readAofFile(
   path: string,
   visit: GroupVisitor,
   { start = 0, end = Infinity, isBase = false, onRead }: AofFileOptions = {},
-): Procedure<AofFileStatus> {
+): DiskProcedure<AofFileStatus> {
   const file = new InputFile(path);
   try {
     const size = Math.min(file.size, end);
-    const view = new FileView(file, size, onRead);
+    const view = new FileWindow(file, size, onRead);
     const { intactBytes, endsInBatch } = yield* readGroups(view, { start, isBase }, visit);
     if (intactBytes === size) return { size, intactBytes, state: 'whole' };
     if (endsInBatch) return { size, intactBytes, state: 'cut' };
     if (size - intactBytes > MAX_TRUNCATED_TAIL_BYTES) return { size, intactBytes, state: 'damaged' };
-    yield* view.show(intactBytes, size - intactBytes);
-    const isCut = wasTruncated(view.from(intactBytes), intactBytes);
+    yield* view.ensureBuffered(intactBytes, size - intactBytes);
+    const isCut = wasTruncated(view.bytesFrom(intactBytes), intactBytes);
     return { size, intactBytes, state: isCut ? 'cut' : 'damaged' };
   } finally {
     file.close();
@@ -71,11 +71,11 @@ export function* readAofFile(
 }
 
 /** A sliding window over a file. */
-class FileView {
+class FileWindow {
   readonly size: number;
   readonly #file: InputFile;
   readonly #onRead: ((bytes: number) => void) | undefined;
-  #offset = 0;
+  #windowOffset = 0;
   #content: Buffer = Buffer.alloc(0);
 
   constructor(file: InputFile, size: number, onRead: ((bytes: number) => void) | undefined) {
@@ -85,18 +85,18 @@ class FileView {
   }
 
   /** Returns how many bytes are buffered from offset `at` on. */
-  lengthFrom(at: number): number {
-    return this.#offset + this.#content.length - at;
+  bufferedBytesFrom(at: number): number {
+    return this.#windowOffset + this.#content.length - at;
   }
 
-  from(at: number, length = this.lengthFrom(at)): Buffer {
-    return this.#content.subarray(at - this.#offset, at - this.#offset + length);
+  bytesFrom(at: number, length = this.bufferedBytesFrom(at)): Buffer {
+    return this.#content.subarray(at - this.#windowOffset, at - this.#windowOffset + length);
   }
 
   /** Buffers at least `length` bytes from offset `at`, or up to the end of the file. */
-  *show(at: number, length: number): Procedure<void> {
+  *ensureBuffered(at: number, length: number): DiskProcedure<void> {
     const wanted = Math.min(Math.max(length, CHUNK_BYTES), this.size - at);
-    const kept = this.lengthFrom(at) > 0 ? this.from(at) : Buffer.alloc(0);
+    const kept = this.bufferedBytesFrom(at) > 0 ? this.bytesFrom(at) : Buffer.alloc(0);
     if (kept.length >= wanted) return;
     const content = Buffer.allocUnsafeSlow(wanted);
     kept.copy(content);
@@ -106,7 +106,7 @@ class FileView {
       if (count === 0) throw new Error('the file was truncated while it was being read');
       filled += count;
     }
-    this.#offset = at;
+    this.#windowOffset = at;
     this.#content = content;
     this.#onRead?.(at + wanted);
   }
@@ -116,26 +116,27 @@ class FileView {
  * The offset after the last intact command group, and whether the file ends inside a batch that was only partly
  * written.
  */
-interface GroupsEnd {
+interface GroupScanResult {
   readonly intactBytes: number;
   readonly endsInBatch: boolean;
 }
 
 function* readGroups(
-  view: FileView,
+  view: FileWindow,
   { start, isBase }: { readonly start: number; readonly isBase: boolean },
   handOn: GroupVisitor,
-): Procedure<GroupsEnd> {
+): DiskProcedure<GroupScanResult> {
   let at = start;
   let brokenUntil = 0;
-  let selected: ByteString | undefined;
+  let selectedDatabase: ByteString | undefined;
   const visit: GroupVisitor = (group, offset) => {
-    for (const argv of group) if (isSelect(argv)) selected = argv[1];
+    for (const argv of group) if (isSelect(argv)) selectedDatabase = argv[1];
     handOn(group, offset);
   };
   while (at < view.size) {
-    if (view.lengthFrom(at) < CHECKSUM_LINE_LENGTH) yield* view.show(at, CHECKSUM_LINE_LENGTH);
-    const sum = CHECKSUM_LINE.exec(view.from(at, CHECKSUM_LINE_LENGTH).latin1Slice());
+    if (view.bufferedBytesFrom(at) < CHECKSUM_LINE_LENGTH)
+      yield* view.ensureBuffered(at, CHECKSUM_LINE_LENGTH);
+    const sum = CHECKSUM_LINE_PATTERN.exec(view.bytesFrom(at, CHECKSUM_LINE_LENGTH).latin1Slice());
     if (sum === null) {
       const end = yield* readWithoutChecksums(view, at, visit);
       if (end === at) break;
@@ -146,16 +147,16 @@ function* readGroups(
     const length = Number.parseInt(sum[1] as string, 16);
     const begin = at + CHECKSUM_LINE_LENGTH;
     if (begin + length > view.size && view.size - begin > MAX_TRUNCATED_TAIL_BYTES) break;
-    if (view.lengthFrom(begin) < length) yield* view.show(at, CHECKSUM_LINE_LENGTH + length);
-    const content = view.from(begin, length);
-    if (content.length === length && hasChecksum(content, Number.parseInt(sum[2] as string, 16))) {
+    if (view.bufferedBytesFrom(begin) < length) yield* view.ensureBuffered(at, CHECKSUM_LINE_LENGTH + length);
+    const content = view.bytesFrom(begin, length);
+    if (content.length === length && matchesChecksum(content, Number.parseInt(sum[2] as string, 16))) {
       if (readCompleteGroups(content, begin, visit) !== length) break;
       at = begin + length;
       continue;
     }
     if (isBase) break;
-    yield* view.show(at, CHECKSUM_LINE_LENGTH + length + MAX_COMMAND_BYTES);
-    if (!wasContinued({ content: view.from(begin), length, selected })) break;
+    yield* view.ensureBuffered(at, CHECKSUM_LINE_LENGTH + length + MAX_COMMAND_BYTES);
+    if (!wasAppendedAfterCrash({ content: view.bytesFrom(begin), length, selectedDatabase })) break;
     const end = yield* readWithoutChecksums(view, begin, visit);
     brokenUntil = begin + length;
     if (end === begin) break;
@@ -165,13 +166,13 @@ function* readGroups(
 }
 
 /** Reads commands that have no checksum, until the next batch or the first incomplete command. */
-function* readWithoutChecksums(view: FileView, start: number, visit: GroupVisitor): Procedure<number> {
+function* readWithoutChecksums(view: FileWindow, start: number, visit: GroupVisitor): DiskProcedure<number> {
   for (let wanted = CHUNK_BYTES; ; wanted *= 2) {
-    const content = view.from(start);
+    const content = view.bytesFrom(start);
     const end = start + readCompleteGroups(content, start, visit);
     const isAtEnd = start + content.length >= view.size;
     if (end > start || isAtEnd) return end;
-    yield* view.show(start, Math.max(wanted, 2 * content.length));
+    yield* view.ensureBuffered(start, Math.max(wanted, 2 * content.length));
   }
 }
 
@@ -184,7 +185,11 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
   let whole = 0;
   let open: (readonly ByteString[])[] | undefined;
   for (;;) {
-    if (content[reader.at] === ANNOTATION_MARK && open === undefined && isChecksumLine(content, reader.at))
+    if (
+      content[reader.offset] === ANNOTATION_PREFIX_BYTE &&
+      open === undefined &&
+      isChecksumLine(content, reader.offset)
+    )
       return whole;
     const found = reader.next();
     if (found !== 'command' && found !== 'note') return whole;
@@ -197,6 +202,6 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
       } else if (open !== undefined) open.push(reader.argv);
       else visit([reader.argv], offset + whole);
     }
-    if (open === undefined) whole = reader.at;
+    if (open === undefined) whole = reader.offset;
   }
 }

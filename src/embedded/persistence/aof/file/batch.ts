@@ -9,13 +9,13 @@ import { checksumOf } from './checksum.ts';
 
 export const CHECKSUM_PREFIX = '#SUM:';
 /** Matches a batch header: `#SUM:`, then the length and checksum of the batch as eight hex digits each. */
-export const CHECKSUM_LINE = /^#SUM:([0-9a-f]{8}):([0-9a-f]{8})\r\n$/;
+export const CHECKSUM_LINE_PATTERN = /^#SUM:([0-9a-f]{8}):([0-9a-f]{8})\r\n$/;
 export const CHECKSUM_LINE_LENGTH = 24;
 /**
  * Matches the annotation that records how much of the file had been synced when a batch was written. Unreadable data
  * before that offset is corruption, not a truncated write.
  */
-export const SYNCED_LINE = /^#SYNCED:(\d+)\r\n/;
+export const SYNCED_LINE_PATTERN = /^#SYNCED:(\d+)\r\n/;
 
 /** The annotations that an AOF can contain besides commands. */
 export interface BatchAnnotations {
@@ -49,28 +49,28 @@ export class Batch {
    * are replayed atomically.
    */
   add(group: EffectGroup, { seconds, syncedBytes }: BatchAnnotations = {}): void {
-    const count = this.#commands.count(group);
+    const count = this.#commands.countCommands(group);
     if (count === 0) return;
-    if (syncedBytes !== undefined) this.synced(syncedBytes);
+    if (syncedBytes !== undefined) this.annotateSyncedBytes(syncedBytes);
     if (seconds === undefined) this.#annotatedSeconds = 0;
-    else if (seconds !== this.#annotatedSeconds) this.time(seconds);
+    else if (seconds !== this.#annotatedSeconds) this.annotateTimestamp(seconds);
     this.#commands.add(group, count);
   }
 
   /** Writes a timestamp annotation for the following commands, in seconds since the epoch. */
-  time(seconds: number): void {
+  annotateTimestamp(seconds: number): void {
     this.#annotatedSeconds = seconds;
-    this.#writer.text(`#TS:${seconds}\r\n`);
+    this.#writer.writeString(`#TS:${seconds}\r\n`);
   }
 
   /**
    * Writes an annotation with the number of bytes synced so far. It is skipped unless the batch is still empty and the
    * number has changed.
    */
-  synced(size: number): void {
+  annotateSyncedBytes(size: number): void {
     if (!this.isEmpty || size === this.#annotatedSyncedBytes) return;
     this.#annotatedSyncedBytes = size;
-    this.#writer.text(`#SYNCED:${size}\r\n`);
+    this.#writer.writeString(`#SYNCED:${size}\r\n`);
   }
 
   /** Fills in the header, and returns the bytes to write. They are valid until the next `add` or `clear`. */
@@ -88,21 +88,21 @@ export class Batch {
 
   /** Resets the state for a new file, in which no database has been selected yet. */
   beginFile(): void {
-    this.forgetDatabase();
+    this.resetSelectedDatabase();
     this.#annotatedSyncedBytes = 0;
   }
 
   /** Makes the next command start with a SELECT, because other commands may be written before it. */
-  forgetDatabase(): void {
-    this.#commands.forgetDatabase();
+  resetSelectedDatabase(): void {
+    this.#commands.forceNextSelect();
   }
 }
 
 /** Formats the header of a batch with this length and checksum. */
 export function formatChecksumLine(length: number, sum: number): string {
-  return `#SUM:${hex(length)}:${hex(sum)}\r\n`;
+  return `#SUM:${toHex8(length)}:${toHex8(sum)}\r\n`;
 }
 
-function hex(value: number): string {
+function toHex8(value: number): string {
   return value.toString(16).padStart(8, '0');
 }

@@ -4,7 +4,7 @@ import { type ByteString, bytes } from '../../../../base/bytes.ts';
 const LF = 10;
 const STAR = 42;
 const DOLLAR = 36;
-const ANNOTATION_MARK = 35;
+const ANNOTATION_PREFIX_BYTE = 35;
 /** The longest header or annotation line, which is the size of redis-server's line buffer. */
 const MAX_LINE_BYTES = 1024;
 
@@ -17,55 +17,56 @@ export type ParseResult = 'command' | 'note' | 'cut' | 'end' | 'malformed';
 export class CommandReader {
   readonly #bytes: Buffer;
   /** The offset up to which the buffer has been parsed. */
-  at: number;
+  offset: number;
   /** The last command that was parsed. */
   argv: ByteString[] = [];
-  missing = 1;
+  missingBytes = 1;
   #end = 0;
 
   constructor(content: Buffer, at = 0) {
     this.#bytes = content;
-    this.at = at;
+    this.offset = at;
   }
 
-  /** Parses the next item. After `cut` or `malformed`, `at` is unchanged. */
+  /** Parses the next item. After `cut` or `malformed`, `offset` is unchanged. */
   next(): ParseResult {
-    if (this.at >= this.#bytes.length) return 'end';
-    const first = this.#bytes[this.at];
-    if (first === ANNOTATION_MARK) {
-      const end = this.#lineEnd(this.at);
-      if (end < 0) return this.#bytes.length - this.at > MAX_LINE_BYTES ? 'malformed' : this.#truncated(1);
-      this.at = end;
+    if (this.offset >= this.#bytes.length) return 'end';
+    const first = this.#bytes[this.offset];
+    if (first === ANNOTATION_PREFIX_BYTE) {
+      const end = this.#findLineEnd(this.offset);
+      if (end < 0)
+        return this.#bytes.length - this.offset > MAX_LINE_BYTES ? 'malformed' : this.#reportTruncated(1);
+      this.offset = end;
       return 'note';
     }
-    return first === STAR ? this.#command() : 'malformed';
+    return first === STAR ? this.#parseCommand() : 'malformed';
   }
 
-  #command(): ParseResult {
-    this.#end = this.at;
-    const count = this.#number(STAR);
+  #parseCommand(): ParseResult {
+    this.#end = this.offset;
+    const count = this.#parseHeader(STAR);
     if (typeof count === 'string') return count;
     if (count < 1) return 'malformed';
     const argv: ByteString[] = [];
     for (let i = 0; i < count; i++) {
-      const length = this.#number(DOLLAR);
+      const length = this.#parseHeader(DOLLAR);
       if (typeof length === 'string') return length;
       const start = this.#end;
       this.#end += length + 2;
-      if (this.#end > this.#bytes.length) return this.#truncated(this.#end - this.#bytes.length);
+      if (this.#end > this.#bytes.length) return this.#reportTruncated(this.#end - this.#bytes.length);
       if (this.#bytes[this.#end - 1] !== LF) return 'malformed';
       argv.push(bytes(this.#bytes.latin1Slice(start, start + length)));
     }
     this.argv = argv;
-    this.at = this.#end;
+    this.offset = this.#end;
     return 'command';
   }
 
   /** Parses a RESP header: the type byte, digits and CRLF. */
-  #number(type: number): number | 'cut' | 'malformed' {
+  #parseHeader(type: number): number | 'cut' | 'malformed' {
     const content = this.#bytes;
     let at = this.#end;
-    if (at >= content.length) return this.#truncated(1);
+    if (at >= content.length) return this.#reportTruncated(1);
     if (content[at++] !== type) return 'malformed';
     let value = 0;
     const first = at;
@@ -75,18 +76,18 @@ export class CommandReader {
       value = value * 10 + digit;
     }
     if (at - first > 10) return 'malformed';
-    if (at + 2 > content.length) return this.#truncated(at + 2 - content.length);
+    if (at + 2 > content.length) return this.#reportTruncated(at + 2 - content.length);
     if (at === first || content[at + 1] !== LF) return 'malformed';
     this.#end = at + 2;
     return value;
   }
 
-  #truncated(missing: number): 'cut' {
-    this.missing = missing;
+  #reportTruncated(missing: number): 'cut' {
+    this.missingBytes = missing;
     return 'cut';
   }
 
-  #lineEnd(start: number): number {
+  #findLineEnd(start: number): number {
     const end = this.#bytes.subarray(start, start + MAX_LINE_BYTES).indexOf(LF);
     return end < 0 ? -1 : start + end + 1;
   }

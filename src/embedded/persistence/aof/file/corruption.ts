@@ -5,13 +5,13 @@
 
 import type { ByteString } from '../../../../base/bytes.ts';
 import {
-  CHECKSUM_LINE,
   CHECKSUM_LINE_LENGTH,
+  CHECKSUM_LINE_PATTERN,
   CHECKSUM_PREFIX,
   isChecksumLine,
-  SYNCED_LINE,
+  SYNCED_LINE_PATTERN,
 } from './batch.ts';
-import { hasChecksum } from './checksum.ts';
+import { matchesChecksum } from './checksum.ts';
 import { CommandReader } from './command-reader.ts';
 
 /** The disk sector size. After a power loss, each sector is either fully written or all zeros. */
@@ -21,7 +21,7 @@ const SECTOR_BYTES = 512;
  * file. Only a maliciously crafted file reaches the limit.
  */
 const MAX_CHECKSUM_PASSES = 8;
-const MORE_COMMANDS = /\r\n\*\d{1,7}\r\n\$\d/;
+const COMMAND_START_PATTERN = /\r\n\*\d{1,7}\r\n\$\d/;
 
 /**
  * Whether the unreadable part of a file is just a truncated write.
@@ -39,8 +39,8 @@ export function wasTruncated(rest: Buffer, offset: number): boolean {
   // An intact batch follows the damage. That can still be a truncated write, because a power loss can drop an unsynced
   // sector while keeping a later one.
   if (next !== undefined)
-    return containsZeroedSector(rest.subarray(0, next), offset) && !isSynced(rest, next, offset);
-  const sum = CHECKSUM_LINE.exec(rest.subarray(0, CHECKSUM_LINE_LENGTH).latin1Slice());
+    return containsZeroedSector(rest.subarray(0, next), offset) && !wasSyncedPast(rest, next, offset);
+  const sum = CHECKSUM_LINE_PATTERN.exec(rest.subarray(0, CHECKSUM_LINE_LENGTH).latin1Slice());
   if (sum === null) return isTruncatedCommand(content);
   const end = CHECKSUM_LINE_LENGTH + Number.parseInt(sum[1] as string, 16);
   return end >= content.length || containsZeroedSector(rest, offset);
@@ -53,7 +53,7 @@ export interface BrokenBatch {
   /** The length given in the batch's header. */
   readonly length: number;
   /** The database that was selected before the batch. */
-  readonly selected: ByteString | undefined;
+  readonly selectedDatabase: ByteString | undefined;
 }
 
 /**
@@ -62,22 +62,23 @@ export interface BrokenBatch {
  * too. Such a file contains redis-server's commands, or a later tidelock batch, where the rest of the truncated batch
  * should be.
  */
-export function wasContinued({ content, length, selected }: BrokenBatch): boolean {
+export function wasAppendedAfterCrash({ content, length, selectedDatabase }: BrokenBatch): boolean {
   const reader = new CommandReader(content);
   let isNoted = false;
-  while (reader.at < length) {
-    if (isChecksumLine(content, reader.at)) return true;
+  while (reader.offset < length) {
+    if (isChecksumLine(content, reader.offset)) return true;
     const found = reader.next();
     if (found === 'malformed') return false;
-    if (found === 'cut' && content.length > length) return !containsCommands(content.subarray(reader.at));
+    if (found === 'cut' && content.length > length) return !containsCommands(content.subarray(reader.offset));
     // The file ends inside the batch, so the checksum can't verify these commands.
     if (found !== 'command' && found !== 'note') return !containsZeroedSector(content, 0);
     // A SELECT of the database that is already selected marks the start of redis-server's writes. tidelock writes such
     // a SELECT only in the first batch after a restart, and always precedes it with an annotation.
-    if (found === 'command' && !isNoted && isSelect(reader.argv) && reader.argv[1] === selected) return true;
+    if (found === 'command' && !isNoted && isSelect(reader.argv) && reader.argv[1] === selectedDatabase)
+      return true;
     isNoted = found === 'note';
   }
-  return reader.at > length;
+  return reader.offset > length;
 }
 
 export function isSelect(argv: readonly ByteString[]): boolean {
@@ -92,11 +93,11 @@ function isTruncatedCommand(content: Buffer): boolean {
   const reader = new CommandReader(content);
   let found = reader.next();
   while (found === 'command' || found === 'note') found = reader.next();
-  return found === 'end' || (found === 'cut' && !containsCommands(content.subarray(reader.at)));
+  return found === 'end' || (found === 'cut' && !containsCommands(content.subarray(reader.offset)));
 }
 
 function containsCommands(content: Buffer): boolean {
-  return MORE_COMMANDS.test(content.latin1Slice());
+  return COMMAND_START_PATTERN.test(content.latin1Slice());
 }
 
 function trimZeros(content: Buffer): Buffer {
@@ -122,21 +123,24 @@ function findBatch(content: Buffer, from: number): number | undefined {
 }
 
 function endOfBatch(content: Buffer, at: number): number | undefined {
-  const sum = CHECKSUM_LINE.exec(content.subarray(at, at + CHECKSUM_LINE_LENGTH).latin1Slice());
+  const sum = CHECKSUM_LINE_PATTERN.exec(content.subarray(at, at + CHECKSUM_LINE_LENGTH).latin1Slice());
   const end = at + CHECKSUM_LINE_LENGTH + Number.parseInt(sum?.[1] ?? 'ffffffff', 16);
   return end > content.length ? undefined : end;
 }
 
 function isIntact(content: Buffer, at: number, end: number): boolean {
-  const sum = CHECKSUM_LINE.exec(content.subarray(at, at + CHECKSUM_LINE_LENGTH).latin1Slice());
-  return hasChecksum(content.subarray(at + CHECKSUM_LINE_LENGTH, end), Number.parseInt(sum?.[2] ?? '', 16));
+  const sum = CHECKSUM_LINE_PATTERN.exec(content.subarray(at, at + CHECKSUM_LINE_LENGTH).latin1Slice());
+  return matchesChecksum(
+    content.subarray(at + CHECKSUM_LINE_LENGTH, end),
+    Number.parseInt(sum?.[2] ?? '', 16),
+  );
 }
 
 /** Whether a later batch records that the file had been synced past `offset`. */
-function isSynced(content: Buffer, first: number, offset: number): boolean {
+function wasSyncedPast(content: Buffer, first: number, offset: number): boolean {
   for (let at: number | undefined = first; at !== undefined; ) {
     const start = at + CHECKSUM_LINE_LENGTH;
-    const line = SYNCED_LINE.exec(content.subarray(start, start + 40).latin1Slice());
+    const line = SYNCED_LINE_PATTERN.exec(content.subarray(start, start + 40).latin1Slice());
     if (line !== null && Number(line[1]) > offset) return true;
     at = findBatch(content, endOfBatch(content, at) ?? content.length);
   }

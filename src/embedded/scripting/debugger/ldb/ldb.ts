@@ -9,9 +9,9 @@ import { Debuggee, type DebugListener, type LineEvent } from '../debuggee.ts';
 import { callCommand, evaluate } from '../evaluate.ts';
 import type { Program } from '../program.ts';
 import type { DebugData, RecordedCall } from '../replay.ts';
-import { replyText } from '../reply-text.ts';
-import { callsOf, nameOf, variablesOf } from '../stack.ts';
-import { valueText } from '../value-text.ts';
+import { formatDebugReply } from '../reply-text.ts';
+import { calledNameOf, callStackOf, variablesOf } from '../stack.ts';
+import { formatValue } from '../value-text.ts';
 import { Listing } from './listing.ts';
 import { type LdbMessages, messagesFor } from './messages.ts';
 
@@ -22,15 +22,15 @@ const ALL_LINES = 1_000_000;
 const MAX_SHOWN_ARGUMENTS = 10;
 const DEFAULT_MAX_LENGTH = 256;
 const MIN_MAX_LENGTH = 60;
-const TRIMMED = "<hint> The above reply was trimmed. Use 'maxlen 0' to disable trimming.";
-const ABANDONED = 'timeout during Lua debugging with client closing connection';
+const TRIMMED_HINT = "<hint> The above reply was trimmed. Use 'maxlen 0' to disable trimming.";
+const DISCONNECT_TIMEOUT_MESSAGE = 'timeout during Lua debugging with client closing connection';
 /** Maximum number of arguments in a debugger command, and maximum size of each in bytes. */
 const ARGUMENT_LIMIT = 1024;
 /** Number of executed lines between clock checks. */
 const LINES_PER_CLOCK_CHECK = 1024;
 
 /** Handles a debugger command. Returns the lines to show, or undefined if it resumed the script. */
-type Handler = (args: readonly ByteString[]) => readonly string[] | undefined;
+type CommandHandler = (args: readonly ByteString[]) => readonly string[] | undefined;
 
 /** Parses an integer like C's `atoi`, which returns 0 for invalid input. */
 const toInteger = (text: string | undefined): number => Number.parseInt(text ?? '', 10) || 0;
@@ -41,26 +41,26 @@ export class Ldb {
   readonly #messages: LdbMessages;
   readonly #clock: () => number;
   /** How long the script may run without pausing. */
-  readonly #limitMs: number;
-  #lines: string[] = [];
+  readonly #runLimitMs: number;
+  #outputLines: string[] = [];
   /** Whether to pause before the next line. Commands and errors are only logged while stepping. */
   #isStepping = true;
   #wantsBreak = false;
   #maxLength = DEFAULT_MAX_LENGTH;
-  #isHintGiven = false;
-  #sinceMs = 0;
+  #wasTrimHintShown = false;
+  #resumedAtMs = 0;
 
   constructor(program: Program, data: DebugData, limitMs: number) {
     this.#listing = new Listing(program.source);
     this.#messages = messagesFor(data.host.compat);
     this.#clock = () => data.host.monotonicMs();
-    this.#limitMs = limitMs;
+    this.#runLimitMs = limitMs;
     const witness: DebugListener = {
-      called: (argv) => this.#showCall(argv),
-      replied: (call) => this.#showReply(call),
-      failed: (message) => this.#showError(message.replaceAll('redis.', `${this.#messages.api}.`)),
-      printed: (values) => this.#showValues(values),
-      reachedBreakpoint: () => {
+      onCall: (argv) => this.#showCall(argv),
+      onReply: (call) => this.#showReply(call),
+      onError: (message) => this.#showError(message.replaceAll('redis.', `${this.#messages.apiTableName}.`)),
+      onDebugPrint: (values) => this.#showValues(values),
+      onBreakpoint: () => {
         this.#wantsBreak = true;
       },
     };
@@ -74,27 +74,27 @@ export class Ldb {
 
   /** Returns and clears the pending output lines. */
   takeLines(): readonly string[] {
-    const lines = this.#lines;
-    this.#lines = [];
+    const lines = this.#outputLines;
+    this.#outputLines = [];
     return lines;
   }
 
   /** Resumes the script until its next pause. */
-  goOn(): void {
-    this.#sinceMs = this.#clock();
-    this.#debuggee.goOn((event) => this.#wantsStop(event));
+  resume(): void {
+    this.#resumedAtMs = this.#clock();
+    this.#debuggee.resumeUntil((event) => this.#shouldPause(event));
   }
 
   /** Runs the script to completion after the client has disconnected. Terminates it if it takes too long. */
   finish(): void {
-    this.#sinceMs = this.#clock();
-    this.#debuggee.goOn(({ step }) => this.#hasRunTooLong(step));
-    if (this.reply === undefined) this.end(ABANDONED);
+    this.#resumedAtMs = this.#clock();
+    this.#debuggee.resumeUntil(({ step }) => this.#hasRunTooLong(step));
+    if (this.reply === undefined) this.terminate(DISCONNECT_TIMEOUT_MESSAGE);
   }
 
   /** Terminates the script with an error that it can't catch. */
-  end(message: string): void {
-    this.#debuggee.end(message);
+  terminate(message: string): void {
+    this.#debuggee.terminate(message);
   }
 
   /** Executes a debugger command. Afterwards the script is either paused or finished. */
@@ -110,67 +110,69 @@ export class Ldb {
     const arg = name.toLowerCase();
     const command = COMMANDS.find((each) => each === arg || each.charAt(0) === arg) ?? this.#aliasOf(arg);
     const isKnown = command !== undefined && (command !== 'redis' || args.length > 0);
-    const lines = isKnown ? this.#handlers[command](args) : [this.#messages.unknown];
-    if (lines !== undefined) this.#lines.push(...lines);
+    const lines = isKnown ? this.#handlers[command](args) : [this.#messages.unknownCommand];
+    if (lines !== undefined) this.#outputLines.push(...lines);
   }
 
   /** Valkey also accepts `valkey` and `v` for the `redis` command. */
   #aliasOf(arg: string): 'redis' | undefined {
-    return this.#messages.api === 'server' && (arg === 'v' || arg === 'valkey') ? 'redis' : undefined;
+    return this.#messages.apiTableName === 'server' && (arg === 'v' || arg === 'valkey')
+      ? 'redis'
+      : undefined;
   }
 
-  readonly #handlers: Readonly<Record<(typeof COMMANDS)[number], Handler>> = {
+  readonly #handlers: Readonly<Record<(typeof COMMANDS)[number], CommandHandler>> = {
     help: () => this.#messages.help,
     step: () => this.#step(),
     next: () => this.#step(),
     continue: () => this.#continue(),
     list: ([line, context]) => {
       const around = toInteger(line);
-      return this.#listing.around(
+      return this.#listing.formatAround(
         around > 0 ? around : this.#listing.currentLine,
         context === undefined ? CONTEXT_LINES : toInteger(context),
       );
     },
-    whole: () => this.#listing.around(1, ALL_LINES),
+    whole: () => this.#listing.formatAround(1, ALL_LINES),
     print: (args) => this.#print(args),
-    break: (args) => this.#listing.change(args),
+    break: (args) => this.#listing.runBreakCommand(args),
     trace: () => this.#trace(),
     eval: (args) => this.#evaluate(args.join(' ')),
     redis: (args) => this.#callCommand(args),
-    maxlen: (args) => [this.#limitLength(args)],
+    maxlen: (args) => [this.#setMaxLength(args)],
     abort: () => this.#raise('script aborted for user request'),
   };
 
   #step(): undefined {
     this.#isStepping = true;
-    this.goOn();
+    this.resume();
   }
 
   #continue(): undefined {
-    this.goOn();
+    this.resume();
   }
 
   /** Raises an error at the current line. The script continues if it catches the error. */
   #raise(message: string): undefined {
-    this.#debuggee.act(() => {
+    this.#debuggee.runAction(() => {
       throw new LuaError(message);
     });
   }
 
   /** Decides whether to pause before a line. */
-  #wantsStop({ line, source, step }: LineEvent): boolean {
+  #shouldPause({ line, source, step }: LineEvent): boolean {
     this.#listing.currentLine = line;
     if (!source.includes(SCRIPT_CHUNK)) return false;
-    const reason = this.#reasonToStop(line, step);
+    const reason = this.#pauseReason(line, step);
     if (reason === undefined) return false;
     this.#isStepping = false;
     this.#wantsBreak = false;
-    this.#lines.push(`* Stopped at ${line}, stop reason = ${reason}`, this.#listing.line(line));
+    this.#outputLines.push(`* Stopped at ${line}, stop reason = ${reason}`, this.#listing.formatLine(line));
     return true;
   }
 
-  #reasonToStop(line: number, step: number): string | undefined {
-    if (this.#wantsBreak) return `${this.#messages.api}.breakpoint() called`;
+  #pauseReason(line: number, step: number): string | undefined {
+    if (this.#wantsBreak) return `${this.#messages.apiTableName}.breakpoint() called`;
     if (this.#listing.hasBreakpoint(line)) return 'break point';
     if (this.#isStepping) return 'step over';
     return this.#hasRunTooLong(step) ? 'timeout reached, infinite loop?' : undefined;
@@ -178,50 +180,53 @@ export class Ldb {
 
   /** Whether the script has run for too long without pausing. */
   #hasRunTooLong(step: number): boolean {
-    return step % LINES_PER_CLOCK_CHECK === 0 && this.#clock() - this.#sinceMs >= this.#limitMs;
+    return step % LINES_PER_CLOCK_CHECK === 0 && this.#clock() - this.#resumedAtMs >= this.#runLimitMs;
   }
 
   #print([name]: readonly ByteString[]): readonly string[] {
-    const calls = callsOf(this.#debuggee.stop?.call);
+    const calls = callStackOf(this.#debuggee.pausedAt?.call);
     if (name === undefined) {
       const shown = variablesOf(calls[0]).flatMap((each) =>
-        this.#trimmed(`<value> ${each.name} = ${this.#text(each.value)}`),
+        this.#truncateLine(`<value> ${each.name} = ${this.#formatValue(each.value)}`),
       );
       return shown.length === 0 ? ['No local variables in the current context.'] : shown;
     }
     for (const call of calls)
-      for (const each of variablesOf(call)) if (each.name === name) return this.#value(each.value);
+      for (const each of variablesOf(call)) if (each.name === name) return this.#formatValueLines(each.value);
     if (name !== 'KEYS' && name !== 'ARGV') return ['No such variable.'];
-    return this.#value(this.#debuggee.look((vm) => vm.globals.get(name)));
+    return this.#formatValueLines(this.#debuggee.inspect((vm) => vm.globals.get(name)));
   }
 
   #trace(): readonly string[] {
-    return callsOf(this.#debuggee.stop?.call).flatMap((call, level) =>
+    return callStackOf(this.#debuggee.pausedAt?.call).flatMap((call, level) =>
       call.proto.source.includes(SCRIPT_CHUNK)
-        ? [`${level === 0 ? 'In' : 'From'} ${nameOf(call) ?? 'top level'}:`, this.#listing.line(call.line)]
+        ? [
+            `${level === 0 ? 'In' : 'From'} ${calledNameOf(call) ?? 'top level'}:`,
+            this.#listing.formatLine(call.line),
+          ]
         : [],
     );
   }
 
   #evaluate(code: string): readonly string[] {
-    const result = this.#debuggee.act((vm) => evaluate(vm, code));
+    const result = this.#debuggee.runAction((vm) => evaluate(vm, code));
     if (result === undefined) return [];
     return 'error' in result
       ? [`<error> ${result.error}`]
-      : this.#trimmed(`<retval> ${this.#text(result.value)}`);
+      : this.#truncateLine(`<retval> ${this.#formatValue(result.value)}`);
   }
 
   #callCommand(argv: readonly ByteString[]): readonly string[] {
     this.#isStepping = true;
-    this.#debuggee.act((vm) => callCommand(vm, argv));
+    this.#debuggee.runAction((vm) => callCommand(vm, argv));
     this.#isStepping = false;
     return [];
   }
 
-  #limitLength(args: readonly ByteString[]): string {
+  #setMaxLength(args: readonly ByteString[]): string {
     if (args.length === 1) {
       const length = toInteger(args[0]);
-      this.#isHintGiven = true;
+      this.#wasTrimHintShown = true;
       this.#maxLength = length === 0 ? 0 : Math.max(length, MIN_MAX_LENGTH);
     }
     return this.#maxLength === 0
@@ -229,43 +234,45 @@ export class Ldb {
       : `<value> replies are truncated at ${this.#maxLength} bytes.`;
   }
 
-  #text(value: LuaValue): string {
-    return valueText(this.#debuggee.vm, value);
+  #formatValue(value: LuaValue): string {
+    return formatValue(this.#debuggee.vm, value);
   }
 
-  #value(value: LuaValue): readonly string[] {
-    return this.#trimmed(`<value> ${this.#text(value)}`);
+  #formatValueLines(value: LuaValue): readonly string[] {
+    return this.#truncateLine(`<value> ${this.#formatValue(value)}`);
   }
 
   /** Truncates a line to `maxlen`. The first truncated line is followed by a hint. */
-  #trimmed(line: string): readonly string[] {
+  #truncateLine(line: string): readonly string[] {
     if (this.#maxLength === 0 || line.length <= this.#maxLength) return [line];
     const trimmed = `${line.slice(0, this.#maxLength)} ...`;
-    if (this.#isHintGiven) return [trimmed];
-    this.#isHintGiven = true;
-    return [trimmed, TRIMMED];
+    if (this.#wasTrimHintShown) return [trimmed];
+    this.#wasTrimHintShown = true;
+    return [trimmed, TRIMMED_HINT];
   }
 
   #showCall(argv: readonly ByteString[]): void {
     if (!this.#isStepping) return;
     const more =
       argv.length > MAX_SHOWN_ARGUMENTS ? ` ... (${argv.length - MAX_SHOWN_ARGUMENTS - 1} more)` : '';
-    this.#lines.push(`${this.#messages.command} ${argv.slice(0, MAX_SHOWN_ARGUMENTS).join(' ')}${more}`);
+    this.#outputLines.push(
+      `${this.#messages.commandPrefix} ${argv.slice(0, MAX_SHOWN_ARGUMENTS).join(' ')}${more}`,
+    );
   }
 
-  #showReply({ reply, resp, isRefused }: RecordedCall): void {
-    if (reply instanceof ErrorReply) this.#showError(isRefused ? refusalText(reply) : `-${reply.text}`);
-    if (this.#isStepping && !isRefused)
-      this.#lines.push(...this.#trimmed(`<reply> ${replyText(reply, resp)}`));
+  #showReply({ reply, resp, isRejected }: RecordedCall): void {
+    if (reply instanceof ErrorReply) this.#showError(isRejected ? formatRejection(reply) : `-${reply.text}`);
+    if (this.#isStepping && !isRejected)
+      this.#outputLines.push(...this.#truncateLine(`<reply> ${formatDebugReply(reply, resp)}`));
   }
 
   #showError(message: string): void {
-    if (this.#isStepping) this.#lines.push(`<error> ${message}`);
+    if (this.#isStepping) this.#outputLines.push(`<error> ${message}`);
   }
 
   #showValues(values: readonly LuaValue[]): void {
-    const texts = values.map((value) => this.#text(value));
-    this.#lines.push(`<debug> line ${this.#listing.currentLine}: ${texts.join(', ')}`);
+    const texts = values.map((value) => this.#formatValue(value));
+    this.#outputLines.push(`<debug> line ${this.#listing.currentLine}: ${texts.join(', ')}`);
   }
 }
 
@@ -273,7 +280,7 @@ export class Ldb {
  * Formats the error for a command that was rejected before it ran. If the error code isn't ERR, redis-server prints the
  * error in RESP format, including the CRLF.
  */
-function refusalText({ text, code }: ErrorReply): string {
+function formatRejection({ text, code }: ErrorReply): string {
   return code === 'ERR' ? text.slice('ERR '.length) : `-${text}\r\n`;
 }
 

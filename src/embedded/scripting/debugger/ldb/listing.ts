@@ -3,7 +3,7 @@ import { type ByteString, bytes } from '../../../../base/bytes.ts';
 import { parseInt64 } from '../../../../base/number/number.ts';
 
 const MAX_BREAKPOINTS = 64;
-const LINE_WIDTH = 3;
+const LINE_NUMBER_WIDTH = 3;
 
 export class Listing {
   readonly #lines: readonly string[];
@@ -21,46 +21,48 @@ export class Listing {
   }
 
   /** Formats one line with its number and markers. */
-  line(number: number): string {
+  formatLine(number: number): string {
     const arrow = this.currentLine === number ? '->' : '  ';
     const mark = this.hasBreakpoint(number) ? '#' : ' ';
     const text = this.#lines[number - 1] ?? '<out of range source code line>';
-    return `${arrow}${mark}${`${number}`.padEnd(LINE_WIDTH)} ${text}`;
+    return `${arrow}${mark}${`${number}`.padEnd(LINE_NUMBER_WIDTH)} ${text}`;
   }
 
-  /** Formats `line` and up to `context` lines on either side. */
-  around(line: number, context: number): string[] {
-    return this.#lines.flatMap((_text, i) => (Math.abs(line - i - 1) > context ? [] : [this.line(i + 1)]));
+  /** Formats `formatLine` and up to `context` lines on either side. */
+  formatAround(line: number, context: number): string[] {
+    return this.#lines.flatMap((_text, i) =>
+      Math.abs(line - i - 1) > context ? [] : [this.formatLine(i + 1)],
+    );
   }
 
   /** Implements the `break` command, which lists, adds and removes breakpoints. */
-  change(args: readonly ByteString[]): string[] {
-    if (args.length > 0) return args.flatMap((arg) => this.#changeOne(arg));
+  runBreakCommand(args: readonly ByteString[]): string[] {
+    if (args.length > 0) return args.flatMap((arg) => this.#applyBreakArgument(arg));
     if (this.#breakpoints.length === 0) return ["No breakpoints set. Use 'b <line>' to add one."];
     return [
       `${this.#breakpoints.length} breakpoints set:`,
-      ...this.#breakpoints.map((line) => this.line(line)),
+      ...this.#breakpoints.map((line) => this.formatLine(line)),
     ];
   }
 
-  #changeOne(arg: ByteString): string[] {
+  #applyBreakArgument(arg: ByteString): string[] {
     const line = Number(parseInt64(bytes(arg)) ?? Number.NaN);
     if (Number.isNaN(line)) return [`Invalid argument:'${arg}'`];
     if (line === 0) {
       this.#breakpoints.length = 0;
       return ['All breakpoints removed.'];
     }
-    return line > 0 ? this.#add(line) : [this.#remove(-line)];
+    return line > 0 ? this.#addBreakpoint(line) : [this.#removeBreakpoint(-line)];
   }
 
-  #add(line: number): string[] {
+  #addBreakpoint(line: number): string[] {
     if (this.#breakpoints.length === MAX_BREAKPOINTS) return ['Too many breakpoints set.'];
     if (line > this.#lines.length || this.hasBreakpoint(line)) return ['Wrong line number.'];
     this.#breakpoints.push(line);
-    return this.around(line, 1);
+    return this.formatAround(line, 1);
   }
 
-  #remove(line: number): string {
+  #removeBreakpoint(line: number): string {
     const at = this.#breakpoints.indexOf(line);
     if (at < 0) return 'No breakpoint in the specified line.';
     this.#breakpoints.splice(at, 1);

@@ -3,11 +3,11 @@ import type { ServerVersion } from '../../../../base/version.ts';
 
 export interface LdbMessages {
   readonly help: readonly string[];
-  readonly unknown: string;
+  readonly unknownCommand: string;
   /** Prefix for logging a command that the script calls. */
-  readonly command: string;
+  readonly commandPrefix: string;
   /** The name of the Lua API table: `redis` or `server`. */
-  readonly api: string;
+  readonly apiTableName: string;
 }
 
 /** The help text of redis-server's debugger, as an array of lines. */
@@ -42,25 +42,25 @@ redis.debug()        Produce logs in the debugger console.
 redis.breakpoint()   Stop execution like if there was a breakpoint in the
                      next line of code.`.split('\n');
 
-const REDIS: LdbMessages = {
+const REDIS_MESSAGES: LdbMessages = {
   help: HELP,
-  unknown: '<error> Unknown Redis Lua debugger command or wrong number of arguments.',
-  command: '<redis>',
-  api: 'redis',
+  unknownCommand: '<error> Unknown Redis Lua debugger command or wrong number of arguments.',
+  commandPrefix: '<redis>',
+  apiTableName: 'redis',
 };
 
-const VALKEY: LdbMessages = {
+const VALKEY_MESSAGES: LdbMessages = {
   help: HELP.map((line) =>
     line
       .replace(/^\[r\]edis <cmd> /, '[v]alkey <cmd>')
       .replace(/^redis\.(\w+\(\)) /, 'server.$1')
       .replace(/Redis /, ''),
   ),
-  unknown: '<error> Unknown Lua debugger command or wrong number of arguments.',
-  command: '<command>',
-  api: 'server',
+  unknownCommand: '<error> Unknown Lua debugger command or wrong number of arguments.',
+  commandPrefix: '<command>',
+  apiTableName: 'server',
 };
 
 export function messagesFor({ product }: Pick<ServerVersion, 'product'>): LdbMessages {
-  return product === 'valkey' ? VALKEY : REDIS;
+  return product === 'valkey' ? VALKEY_MESSAGES : REDIS_MESSAGES;
 }

@@ -15,13 +15,13 @@ const MAX_ALIGN = 8;
 const MAX_INT_SIZE = 32;
 
 /** One field of a format (or an invalid letter), with the alignment and byte order set by the options before it. */
-export interface Option {
+export interface FormatOption {
   readonly kind: 'integer' | 'float' | 'padding' | 'chars' | 'string' | 'invalid';
   readonly letter: string;
   /** Size in bytes, or 0 if the size isn't fixed. */
   readonly size: number;
   readonly align: number;
-  readonly isBig: boolean;
+  readonly isBigEndian: boolean;
 }
 
 const MAX_CACHED_FORMATS = 200;
@@ -29,7 +29,7 @@ const MAX_CACHED_FORMATS = 200;
 /** A cache of parsed, valid formats. */
 export class FormatCache {
   readonly #host: LuaHost;
-  readonly #cache = new Map<string, readonly Option[]>();
+  readonly #cache = new Map<string, readonly FormatOption[]>();
 
   constructor(host: LuaHost) {
     this.#host = host;
@@ -40,36 +40,36 @@ export class FormatCache {
    * raised after the values before it have been converted. A long format is parsed lazily too, because parsing it is
    * charged to the script's fuel budget.
    */
-  read(text: string): Iterable<Option> {
+  read(text: string): Iterable<FormatOption> {
     return this.#cache.get(text) ?? this.#readAll(text);
   }
 
-  #readAll(text: string): Iterable<Option> {
-    if (text.length >= OPTIONS_PER_CHARGE) return optionsOf(this.#host, text);
+  #readAll(text: string): Iterable<FormatOption> {
+    if (text.length >= OPTIONS_PER_CHARGE) return parseOptions(this.#host, text);
     try {
-      const options = [...optionsOf(this.#host, text)];
+      const options = [...parseOptions(this.#host, text)];
       if (this.#cache.size >= MAX_CACHED_FORMATS) this.#cache.clear();
       this.#cache.set(text, options);
       return options;
     } catch (mistake) {
-      if (mistake instanceof LuaError) return optionsOf(this.#host, text);
+      if (mistake instanceof LuaError) return parseOptions(this.#host, text);
       throw mistake;
     }
   }
 }
 
-export function throwInvalidOption({ letter }: Option): never {
+export function throwInvalidOption({ letter }: FormatOption): never {
   badArgument(1, `invalid format option '${letter}'`);
 }
 
 /** Number of padding bytes needed to align `option` at offset `length`. */
-export function paddingBefore({ kind, size, align }: Option, length: number): number {
+export function paddingBefore({ kind, size, align }: FormatOption, length: number): number {
   if (align === 1 || size === 0 || kind === 'chars') return 0;
   const unit = Math.min(size, align);
   return (unit - (length & (unit - 1))) & (unit - 1);
 }
 
-const KINDS: ReadonlyMap<string, Option['kind']> = new Map([
+const KIND_BY_LETTER: ReadonlyMap<string, FormatOption['kind']> = new Map([
   ...[...'bBhHlLTiI'].map((option) => [option, 'integer'] as const),
   ['f', 'float'],
   ['d', 'float'],
@@ -78,7 +78,7 @@ const KINDS: ReadonlyMap<string, Option['kind']> = new Map([
   ['s', 'string'],
 ]);
 
-const SIZES: ReadonlyMap<string, number> = new Map([
+const SIZE_BY_LETTER: ReadonlyMap<string, number> = new Map([
   ['b', 1],
   ['B', 1],
   ['h', 2],
@@ -91,11 +91,11 @@ const SIZES: ReadonlyMap<string, number> = new Map([
   ['x', 1],
 ]);
 
-function* optionsOf(host: LuaHost, whole: string): Generator<Option> {
+function* parseOptions(host: LuaHost, whole: string): Generator<FormatOption> {
   const text = untilNul(whole);
   let at = 0;
   let align = 1;
-  let isBig = false;
+  let isBigEndian = false;
 
   function readNumber(fallback: number): number {
     if (!isDigit(text[at])) return fallback;
@@ -109,7 +109,7 @@ function* optionsOf(host: LuaHost, whole: string): Generator<Option> {
 
   function readSize(option: string): number {
     if (option === 'c') return readNumber(1);
-    if (option !== 'i' && option !== 'I') return SIZES.get(option) ?? 0;
+    if (option !== 'i' && option !== 'I') return SIZE_BY_LETTER.get(option) ?? 0;
     const size = readNumber(4);
     if (size > MAX_INT_SIZE) raise(`integral size ${size} is larger than limit of ${MAX_INT_SIZE}`);
     return size;
@@ -118,12 +118,18 @@ function* optionsOf(host: LuaHost, whole: string): Generator<Option> {
   for (let read = 1; at < text.length; read++) {
     if (read % OPTIONS_PER_CHARGE === 0) host.charge(OPTIONS_PER_CHARGE);
     const letter = text[at++] as string;
-    if (letter === '>' || letter === '<') isBig = letter === '>';
+    if (letter === '>' || letter === '<') isBigEndian = letter === '>';
     else if (letter === '!') {
       align = readNumber(MAX_ALIGN);
       if (align <= 0 || (align & (align - 1)) !== 0) raise(`alignment ${align} is not a power of 2`);
     } else if (letter !== ' ')
-      yield { kind: KINDS.get(letter) ?? 'invalid', letter, size: readSize(letter), align, isBig };
+      yield {
+        kind: KIND_BY_LETTER.get(letter) ?? 'invalid',
+        letter,
+        size: readSize(letter),
+        align,
+        isBigEndian,
+      };
   }
 }
 

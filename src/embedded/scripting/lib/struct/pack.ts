@@ -1,8 +1,8 @@
 /** `struct.pack` and `struct.size`. */
 import { bytes } from '../../../../base/bytes.ts';
-import { textAt, writeLatin1 } from '../../../../base/memory/latin1.ts';
+import { readLatin1, writeLatin1 } from '../../../../base/memory/latin1.ts';
 import { badArgument, checkNumber, checkString, type LuaValue, truncate } from '../../../../vm/index.ts';
-import { type FormatCache, type Option, paddingBefore, throwInvalidOption } from './format.ts';
+import { type FormatCache, type FormatOption, paddingBefore, throwInvalidOption } from './format.ts';
 
 const INT_MAX = 0x7fffffff;
 /** Number of distinct 32-bit values. */
@@ -13,18 +13,18 @@ const BUFFER_BYTES = 64;
 
 /** The output of `struct.pack`. One instance serves all calls, because calls are never nested. */
 export class PackOutput {
-  #text = '';
+  #flushedText = '';
   readonly #buffer = Buffer.alloc(BUFFER_BYTES);
   readonly #view = new DataView(this.#buffer.buffer, this.#buffer.byteOffset, BUFFER_BYTES);
-  #used = 0;
+  #usedBytes = 0;
 
   begin(): void {
-    this.#text = '';
-    this.#used = 0;
+    this.#flushedText = '';
+    this.#usedBytes = 0;
   }
 
   get length(): number {
-    return this.#text.length + this.#used;
+    return this.#flushedText.length + this.#usedBytes;
   }
 
   /**
@@ -32,49 +32,49 @@ export class PackOutput {
    * flatten a concatenated result before `struct.unpack` could read it.
    */
   add(text: string): void {
-    if (this.#used + text.length > BUFFER_BYTES) this.#flush(text);
-    else writeLatin1(this.#buffer, bytes(text), this.#take(text.length));
+    if (this.#usedBytes + text.length > BUFFER_BYTES) this.#flush(text);
+    else writeLatin1(this.#buffer, bytes(text), this.#reserve(text.length));
   }
 
   #flush(following: string): void {
-    this.#text = this.end() + following;
-    this.#used = 0;
+    this.#flushedText = this.finish() + following;
+    this.#usedBytes = 0;
   }
 
-  end(): string {
-    const last = textAt(this.#buffer, 0, this.#used);
-    return this.#text === '' ? last : this.#text + last;
+  finish(): string {
+    const last = readLatin1(this.#buffer, 0, this.#usedBytes);
+    return this.#flushedText === '' ? last : this.#flushedText + last;
   }
 
-  integer(value: number, { size, isBig }: Option): void {
-    const at = this.#take(size);
+  integer(value: number, { size, isBigEndian }: FormatOption): void {
+    const at = this.#reserve(size);
     const isWord = Number.isInteger(value) && Math.abs(value) <= INT_MAX;
     if (size === 1 && isWord) this.#buffer[at] = value;
-    else if (size === 2 && isWord) this.#view.setInt16(at, value, !isBig);
-    else if (size === 4 && isWord) this.#view.setInt32(at, value, !isBig);
+    else if (size === 2 && isWord) this.#view.setInt16(at, value, !isBigEndian);
+    else if (size === 4 && isWord) this.#view.setInt32(at, value, !isBigEndian);
     else if (size === 8 && Number.isSafeInteger(value)) {
-      this.#view.setInt32(isBig ? at : at + 4, Math.floor(value / UINT32_RANGE), !isBig);
-      this.#view.setInt32(isBig ? at + 4 : at, value, !isBig);
+      this.#view.setInt32(isBigEndian ? at : at + 4, Math.floor(value / UINT32_RANGE), !isBigEndian);
+      this.#view.setInt32(isBigEndian ? at + 4 : at, value, !isBigEndian);
     } else {
       let rest = toUnsigned(value);
       for (let i = 0; i < size; i++, rest >>= 8n)
-        this.#buffer[at + (isBig ? size - 1 - i : i)] = Number(rest & 255n);
+        this.#buffer[at + (isBigEndian ? size - 1 - i : i)] = Number(rest & 255n);
     }
   }
 
-  float(value: number, { size, isBig }: Option): void {
-    const at = this.#take(size);
-    if (size === 4) this.#view.setFloat32(at, value, !isBig);
-    else this.#view.setFloat64(at, value, !isBig);
+  float(value: number, { size, isBigEndian }: FormatOption): void {
+    const at = this.#reserve(size);
+    if (size === 4) this.#view.setFloat32(at, value, !isBigEndian);
+    else this.#view.setFloat64(at, value, !isBigEndian);
     // x86 produces NaN with the sign bit set.
-    if (Number.isNaN(value)) this.#buffer[isBig ? at : at + size - 1] = 0xff;
+    if (Number.isNaN(value)) this.#buffer[isBigEndian ? at : at + size - 1] = 0xff;
   }
 
-  /** Reserves `size` bytes in the buffer and returns their offset. */
-  #take(size: number): number {
-    if (this.#used + size > BUFFER_BYTES) this.#flush('');
-    const at = this.#used;
-    this.#used += size;
+  /** Reserves `packedSize` bytes in the buffer and returns their offset. */
+  #reserve(size: number): number {
+    if (this.#usedBytes + size > BUFFER_BYTES) this.#flush('');
+    const at = this.#usedBytes;
+    this.#usedBytes += size;
     return at;
   }
 }
@@ -111,10 +111,10 @@ export function pack(formats: FormatCache, out: PackOutput, args: readonly LuaVa
     }
     position++;
   }
-  return out.end();
+  return out.finish();
 }
 
-export function size(formats: FormatCache, args: readonly LuaValue[]): number {
+export function packedSize(formats: FormatCache, args: readonly LuaValue[]): number {
   let total = 0;
   for (const option of formats.read(checkString(1, args[0], args.length))) {
     total += paddingBefore(option, total);

@@ -2,15 +2,15 @@
 import {
   badArgument,
   checkString,
-  detached,
+  detachSubstring,
   type LuaValue,
   optInteger,
   raise,
 } from '../../../../vm/index.ts';
-import { type FormatCache, type Option, paddingBefore, throwInvalidOption } from './format.ts';
+import { type FormatCache, type FormatOption, paddingBefore, throwInvalidOption } from './format.ts';
 
 /** The size limit of Lua's C stack (LUAI_MAXCSTACK in luaconf.h). */
-const MAX_STACK = 8000;
+const MAX_STACK_SLOTS = 8000;
 /** Number of distinct 32-bit values. */
 const UINT32_RANGE = 2 ** 32;
 /** Scratch space for reading a float. Allocating it for each value would cost more than the rest of the call. */
@@ -27,7 +27,7 @@ export function unpack(formats: FormatCache, args: readonly LuaValue[]): LuaValu
   for (const option of options) {
     at += paddingBefore(option, at);
     if (at + option.size > data.length) badArgument(2, 'data string too short');
-    if (args.length + results.length + 2 > MAX_STACK) raise('stack overflow (too many results)');
+    if (args.length + results.length + 2 > MAX_STACK_SLOTS) raise('stack overflow (too many results)');
     if (option.kind === 'integer') results.push(readInteger(option, data, at));
     else if (option.kind === 'float') results.push(readFloat(option, data, at));
     else if (option.kind === 'chars') {
@@ -36,7 +36,7 @@ export function unpack(formats: FormatCache, args: readonly LuaValue[]): LuaValu
     } else if (option.kind === 'string') {
       const end = data.indexOf('\0', at);
       if (end < 0) raise('unfinished string in data');
-      results.push(detached(data.slice(at, end), data.length));
+      results.push(detachSubstring(data.slice(at, end), data.length));
       at = end + 1;
       continue;
     } else if (option.kind === 'invalid') throwInvalidOption(option);
@@ -56,27 +56,30 @@ function readChars(size: number, data: string, at: number, results: LuaValue[]):
     length = Math.trunc(number);
     if (length < 0 || at + length > data.length) badArgument(2, 'data string too short');
   }
-  results.push(detached(data.slice(at, at + length), data.length));
+  results.push(detachSubstring(data.slice(at, at + length), data.length));
   return length;
 }
 
-function readInteger(option: Option, data: string, at: number): number {
-  const { size, isBig } = option;
+function readInteger(option: FormatOption, data: string, at: number): number {
+  const { size, isBigEndian } = option;
   const isSigned = isSignedInteger(option);
   if (size <= 4) {
-    const value = readUnsigned(data, at, size, isBig);
+    const value = readUnsigned(data, at, size, isBigEndian);
     const unused = 32 - 8 * size;
     return isSigned ? (value << unused) >> unused : value;
   }
   if (size === 8) {
-    const high = readUnsigned(data, isBig ? at : at + 4, 4, isBig);
-    return (isSigned ? high | 0 : high) * UINT32_RANGE + readUnsigned(data, isBig ? at + 4 : at, 4, isBig);
+    const high = readUnsigned(data, isBigEndian ? at : at + 4, 4, isBigEndian);
+    return (
+      (isSigned ? high | 0 : high) * UINT32_RANGE +
+      readUnsigned(data, isBigEndian ? at + 4 : at, 4, isBigEndian)
+    );
   }
   return readLongInteger(option, data, at);
 }
 
 /** Upper-case option letters mean unsigned. */
-function isSignedInteger({ letter }: Option): boolean {
+function isSignedInteger({ letter }: FormatOption): boolean {
   return letter >= 'a';
 }
 
@@ -89,11 +92,11 @@ function readUnsigned(data: string, at: number, size: number, isBig: boolean): n
 }
 
 /** Reads an integer of an unusual size, which only `i` and `I` allow. */
-function readLongInteger(option: Option, data: string, at: number): number {
-  const { size, isBig } = option;
+function readLongInteger(option: FormatOption, data: string, at: number): number {
+  const { size, isBigEndian } = option;
   let bits = 0n;
   for (let i = 0; i < size; i++) {
-    const code = data.charCodeAt(isBig ? at + i : at + size - 1 - i);
+    const code = data.charCodeAt(isBigEndian ? at + i : at + size - 1 - i);
     bits = BigInt.asUintN(64, (bits << 8n) | BigInt(code));
   }
   if (!isSignedInteger(option)) return Number(bits);
@@ -102,12 +105,12 @@ function readLongInteger(option: Option, data: string, at: number): number {
   return Number(BigInt.asIntN(64, (bits & mask) === 0n ? bits : bits | mask));
 }
 
-function readFloat({ size, isBig }: Option, data: string, at: number): number {
+function readFloat({ size, isBigEndian }: FormatOption, data: string, at: number): number {
   if (size === 4) {
-    scratch.setUint32(0, readUnsigned(data, at, 4, isBig));
+    scratch.setUint32(0, readUnsigned(data, at, 4, isBigEndian));
     return scratch.getFloat32(0);
   }
-  scratch.setUint32(0, readUnsigned(data, isBig ? at : at + 4, 4, isBig));
-  scratch.setUint32(4, readUnsigned(data, isBig ? at + 4 : at, 4, isBig));
+  scratch.setUint32(0, readUnsigned(data, isBigEndian ? at : at + 4, 4, isBigEndian));
+  scratch.setUint32(4, readUnsigned(data, isBigEndian ? at + 4 : at, 4, isBigEndian));
   return scratch.getFloat64(0);
 }

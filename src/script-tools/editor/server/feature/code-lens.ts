@@ -6,7 +6,7 @@ import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
 /** A script's name as the debugger's `program` option expects it, and the line where the script starts. */
-interface Runnable {
+interface RunnableScript {
   readonly program: string;
   readonly line: number;
 }
@@ -22,12 +22,12 @@ export function codeLenses(path: string, project: Project): readonly CodeLens[] 
   });
 }
 
-function findRunnableScripts(path: string, project: Project): readonly Runnable[] {
+function findRunnableScripts(path: string, project: Project): readonly RunnableScript[] {
   if (!isSourceFile(path))
     return isRedisScript(project.files.textOf(path) ?? '') ? [{ program: path, line: 1 }] : [];
   const scripts = project
-    .programScripts(path)
-    .filter(({ unknown, isCertain }) => isCertain && unknown.length === 0);
+    .embeddedScriptsIn(path)
+    .filter(({ unknown, isCertainlyLua }) => isCertainlyLua && unknown.length === 0);
   return scripts.flatMap(({ name, origins }) => {
     const first = origins.find(({ file }) => file === path);
     // The debugger selects a script by name, so an unnamed script can only be run if it is the only one in its file.

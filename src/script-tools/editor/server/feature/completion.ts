@@ -5,7 +5,7 @@
 import { type CompletionItem, CompletionItemKind } from 'vscode-languageserver/node';
 import { usageOf } from '../../../lint/diagnostic/usage.ts';
 import { commandOf, completionsAfter } from '../../../lint/editor/command.ts';
-import { type KnownName, nameCompletions } from '../../../lint/editor/name.ts';
+import { type NameCompletion, nameCompletions } from '../../../lint/editor/name.ts';
 import { type DraftRequest, requestAt } from '../../../lint/editor/request.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
@@ -13,7 +13,7 @@ import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
 import { commandDocumentation, toPlainText } from './command-text.ts';
 
-const KINDS: Readonly<Record<KnownName['kind'], CompletionItemKind>> = {
+const COMPLETION_ITEM_KINDS: Readonly<Record<NameCompletion['kind'], CompletionItemKind>> = {
   variable: CompletionItemKind.Variable,
   function: CompletionItemKind.Function,
   library: CompletionItemKind.Module,
@@ -21,13 +21,13 @@ const KINDS: Readonly<Record<KnownName['kind'], CompletionItemKind>> = {
 };
 
 export async function completions(position: FilePlace, project: Project): Promise<readonly CompletionItem[]> {
-  const found = await project.at(position);
+  const found = await project.scriptAt(position);
   if (found === undefined) return [];
   const { script, offset } = found;
   const request = requestAt(script.text, offset);
   const words = request === undefined ? [] : argumentCompletions(script, offset, request);
-  const names = nameCompletions(script.text.slice(0, offset), project.sandboxes.script);
-  return [...words, ...names.map(({ name, kind }) => ({ label: name, kind: KINDS[kind] }))];
+  const names = nameCompletions(script.text.slice(0, offset), project.sandboxes.scriptGlobals);
+  return [...words, ...names.map(({ name, kind }) => ({ label: name, kind: COMPLETION_ITEM_KINDS[kind] }))];
 }
 
 /**
@@ -48,13 +48,13 @@ export function withDocumentation(item: CompletionItem, isMarkdown: boolean): Co
 function argumentCompletions(
   script: Script,
   offset: number,
-  { words, index }: DraftRequest,
+  { args, index }: DraftRequest,
 ): readonly CompletionItem[] {
   const { text } = script;
-  const written = text.slice(words[index]?.start, offset);
+  const written = text.slice(args[index]?.start, offset);
   const isQuoted = /^['"]/.test(written);
   if (!isQuoted && !/^\s*\w*$/.test(written)) return [];
-  const before = words.slice(0, index).map((word) => word.text);
+  const before = args.slice(0, index).map((word) => word.text);
   const isLowerCase = /[a-z]/.test(index === 0 ? written : (before[0] ?? ''));
   // Use the quote style that the script already uses. In a JavaScript string, the other kind might end the string.
   const quote = isQuoted ? '' : (/['"]/.exec(text)?.[0] ?? "'");

@@ -1,6 +1,6 @@
 /** Go to definition, for local variables and `@include` lines. */
 import type { Location } from 'vscode-languageserver/node';
-import { includedBy } from '../../../../embedded/scripting/include/expand.ts';
+import { parseIncludeLine } from '../../../../embedded/scripting/include/expand.ts';
 import { type NameUse, nameAt } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { locationOf, type Span } from '../project/location.ts';
@@ -8,9 +8,9 @@ import type { Project } from '../project/project.ts';
 import { spanOf } from '../project/script.ts';
 
 /** Returns the declaration of the variable at a position, or the file that an `@include` on that line refers to. */
-export async function definition(position: FilePlace, project: Project): Promise<Location | undefined> {
+export async function findDefinition(position: FilePlace, project: Project): Promise<Location | undefined> {
   const { files } = project;
-  const part = includedBy(position.file, files.linesOf(position.file)[position.line - 1] ?? '');
+  const part = parseIncludeLine(position.file, files.linesOf(position.file)[position.line - 1] ?? '');
   if (part !== undefined) {
     const start = { file: part, line: 1, column: 1 };
     return locationOf({ start, end: start }, files.uriOf(part));
@@ -21,7 +21,7 @@ export async function definition(position: FilePlace, project: Project): Promise
 
 /** Returns the declaration of the local variable at a position. */
 export async function declarationAt(position: FilePlace, project: Project): Promise<Span | undefined> {
-  const found = await project.at(position);
+  const found = await project.scriptAt(position);
   if (found === undefined) return undefined;
   const { script, offset } = found;
   const use = nameAt(script.text, offset, project.sandboxes);

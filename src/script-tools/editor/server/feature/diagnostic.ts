@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
-import { includedBy } from '../../../../embedded/scripting/include/expand.ts';
+import { parseIncludeLine } from '../../../../embedded/scripting/include/expand.ts';
 import type { RuleName } from '../../../lint/diagnostic/rule.ts';
 import { checkOneFile, endColumnOf } from '../../../project/check/check-one-file.ts';
 import type { FileDiagnostic } from '../../../project/check/file-diagnostic.ts';
@@ -11,14 +11,14 @@ import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
 /** Rules that report unnecessary code, which editors grey out. */
-const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);
+const UNNECESSARY_CODE_RULES = new Set<RuleName>(['unused-local', 'unreachable']);
 
 /** The linter's diagnostics for a file that the editor has open. */
 export function lintOpenFile(path: string, project: Project): readonly FileDiagnostic[] {
   return checkOneFile(path, {
     linters: project.lintersFor(path),
     textOf: (file) => project.files.textOf(file),
-    index: () => project.luaFilesAround(path),
+    index: () => project.luaIndexFor(path),
   }).diagnostics;
 }
 
@@ -52,7 +52,7 @@ export function toDiagnostics(
       source: 'tidelock',
       code: rule,
       message,
-      ...(UNNECESSARY.has(rule) && { tags: [DiagnosticTag.Unnecessary] }),
+      ...(UNNECESSARY_CODE_RULES.has(rule) && { tags: [DiagnosticTag.Unnecessary] }),
     })),
   ];
 }
@@ -63,7 +63,7 @@ function findMissingIncludes(
   lines: readonly string[],
 ): readonly { readonly line: number; readonly part: string }[] {
   return lines.flatMap((text, line) => {
-    const part = text.includes('@include') ? includedBy(path, text) : undefined;
+    const part = text.includes('@include') ? parseIncludeLine(path, text) : undefined;
     return part === undefined || existsSync(part) ? [] : [{ line, part }];
   });
 }

@@ -4,7 +4,7 @@ import { displayName } from '../../../lint/diagnostic/usage.ts';
 import { commandOf } from '../../../lint/editor/command.ts';
 import { nameAt } from '../../../lint/editor/outline.ts';
 import { requestAt } from '../../../lint/editor/request.ts';
-import { typeText } from '../../../lint/value/type-text.ts';
+import { formatType } from '../../../lint/value/type-text.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
@@ -20,19 +20,19 @@ export async function hover(
   project: Project,
   isMarkdown: boolean,
 ): Promise<MarkdownHover | undefined> {
-  const found = await project.at(place);
+  const found = await project.scriptAt(place);
   if (found === undefined) return undefined;
   const { script, offset } = found;
-  const shown = variableAt(script, offset, project) ?? commandAt(script, offset);
+  const shown = variableHoverAt(script, offset, project) ?? commandHoverAt(script, offset);
   return shown === undefined || isMarkdown ? shown : { ...shown, contents: toPlainText(shown.contents) };
 }
 
-function variableAt(script: Script, offset: number, { sandboxes }: Project): MarkdownHover | undefined {
+function variableHoverAt(script: Script, offset: number, { sandboxes }: Project): MarkdownHover | undefined {
   const use = nameAt(script.text, offset, sandboxes);
   if (use === undefined) return undefined;
   const { at, variable, value } = use;
   const from = value.command === undefined ? '' : `\n\nReturned by ${displayName(value.command)}`;
-  const code = `${variable.kind === 'parameter' ? '' : 'local '}${variable.name}: ${typeText(value)}`;
+  const code = `${variable.kind === 'parameter' ? '' : 'local '}${variable.name}: ${formatType(value)}`;
   return {
     contents: { kind: 'markdown', value: `\`\`\`lua\n${code}\n\`\`\`${from}` },
     range: rangeOf(spanOf(script, { start: at, end: at + variable.name.length })),
@@ -43,11 +43,11 @@ function variableAt(script: Script, offset: number, { sandboxes }: Project): Mar
  * Returns the command's documentation if the cursor is on a constant argument of `redis.call`, such as the name or an
  * option.
  */
-function commandAt(script: Script, offset: number): MarkdownHover | undefined {
+function commandHoverAt(script: Script, offset: number): MarkdownHover | undefined {
   const request = requestAt(script.text, offset);
-  const word = request?.words[request.index];
+  const word = request?.args[request.index];
   if (request === undefined || word?.text === undefined) return undefined;
-  const words = request.words.map(({ text }) => text);
+  const words = request.args.map(({ text }) => text);
   const command = commandOf(words);
   return command && { contents: commandDocumentation(command, words), range: rangeOf(spanOf(script, word)) };
 }

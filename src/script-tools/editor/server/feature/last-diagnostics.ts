@@ -12,20 +12,20 @@ interface CheckedVersion {
 }
 
 export class LastDiagnostics {
-  readonly #checked = new Map<string, CheckedVersion>();
+  readonly #lastVersionByPath = new Map<string, CheckedVersion>();
 
   /** Returns the diagnostics to show for a Lua file, given its current lines and diagnostics. */
-  with(path: string, now: CheckedVersion, compiles: boolean): readonly Diagnostic[] {
-    const last = this.#checked.get(path);
+  update(path: string, now: CheckedVersion, compiles: boolean): readonly Diagnostic[] {
+    const last = this.#lastVersionByPath.get(path);
     if (compiles) {
-      this.#checked.set(path, now);
+      this.#lastVersionByPath.set(path, now);
       return now.diagnostics;
     }
     return last === undefined ? now.diagnostics : [...now.diagnostics, ...shiftDiagnostics(last, now.lines)];
   }
 
   forget(path: string): void {
-    this.#checked.delete(path);
+    this.#lastVersionByPath.delete(path);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Find references: every use of a local variable, in all scripts that contain its declaration. */
 import type { Location } from 'vscode-languageserver/node';
-import { type NameUse, outlineOf } from '../../../lint/editor/outline.ts';
+import { findNameUses, type NameUse } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
@@ -8,34 +8,39 @@ import { type Script, spanOf } from '../project/script.ts';
 import { declarationAt, nameRange } from './definition.ts';
 
 /**
- * The uses of a variable in one script. `names` lists the occurrences of all variables in the script, and `own` only
+ * The uses of a variable in one script. `allUses` lists the occurrences of all variables in the script, and `targetUses` only
  * the occurrences of this variable.
  */
-export interface Occurrence {
+export interface VariableUses {
   readonly script: Script;
-  readonly names: readonly NameUse[];
-  readonly own: readonly NameUse[];
+  readonly allUses: readonly NameUse[];
+  readonly targetUses: readonly NameUse[];
 }
 
 /**
  * Finds all uses of the variable at a position, in every script that contains its declaration. If the variable is
  * declared in an included file, every script that includes the file is searched.
  */
-export async function findOccurrences(position: FilePlace, project: Project): Promise<readonly Occurrence[]> {
+export async function findOccurrences(
+  position: FilePlace,
+  project: Project,
+): Promise<readonly VariableUses[]> {
   const declared = await declarationAt(position, project);
   if (declared === undefined) return [];
-  const scripts = await project.scriptsWith(declared.start.file);
+  const scripts = await project.scriptsForFile(declared.start.file);
   return scripts.flatMap((script) => {
     const at = script.offsetAt(declared.start);
-    const names = outlineOf(script.text, project.sandboxes);
-    const own = names.filter(({ variable }) => variable.at === at);
-    return own.length === 0 ? [] : [{ script, names, own }];
+    const allUses = findNameUses(script.text, project.sandboxes);
+    const targetUses = allUses.filter(({ variable }) => variable.at === at);
+    return targetUses.length === 0 ? [] : [{ script, allUses, targetUses }];
   });
 }
 
 /** Maps the occurrences to ranges in the user's files, without duplicates. */
-export function spansOf(found: readonly Occurrence[]): readonly Span[] {
-  const all = found.flatMap(({ script, own }) => own.map((use) => spanOf(script, nameRange(use.at, use))));
+export function spansOf(found: readonly VariableUses[]): readonly Span[] {
+  const all = found.flatMap(({ script, targetUses }) =>
+    targetUses.map((use) => spanOf(script, nameRange(use.at, use))),
+  );
   return [...new Map(all.map((span) => [JSON.stringify(span), span])).values()];
 }
 

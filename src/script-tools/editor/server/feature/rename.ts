@@ -1,11 +1,11 @@
 /** Renames a local variable everywhere, unless the new name would shadow or be shadowed by another variable. */
 import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
-import { RESERVED } from '../../../../vm/code/token.ts';
-import { type NameUse, outlineOf } from '../../../lint/editor/outline.ts';
+import { TOKEN_BY_KEYWORD } from '../../../../vm/code/token.ts';
+import { findNameUses, type NameUse } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
-import { findOccurrences, type Occurrence, spansOf } from './reference.ts';
+import { findOccurrences, spansOf, type VariableUses } from './reference.ts';
 
 /**
  * @throws ResponseError if the new name is invalid or conflicts with another variable, or if there is no local variable
@@ -16,7 +16,7 @@ export async function rename(
   name: string,
   project: Project,
 ): Promise<WorkspaceEdit | undefined> {
-  if (!/^[A-Za-z_]\w*$/.test(name) || RESERVED.has(name))
+  if (!/^[A-Za-z_]\w*$/.test(name) || TOKEN_BY_KEYWORD.has(name))
     throw renameError(`'${name}' is not a valid Lua identifier`);
   const found = await findOccurrences(place, project);
   if (found.length === 0) throw renameError('only local variables can be renamed');
@@ -37,18 +37,18 @@ function renameError(message: string): ResponseError<void> {
 
 /** Whether every name in the script still resolves to the same variable after the rename. */
 function preservesBindings(
-  { script: { text }, names, own }: Occurrence,
+  { script: { text }, allUses, targetUses }: VariableUses,
   name: string,
   { sandboxes }: Project,
 ): boolean {
   let renamed = '';
   let from = 0;
-  for (const { at, variable } of own) {
+  for (const { at, variable } of targetUses) {
     renamed += text.slice(from, at) + name;
     from = at + variable.name.length;
   }
-  const after = outlineOf(renamed + text.slice(from), sandboxes);
+  const after = findNameUses(renamed + text.slice(from), sandboxes);
   const declarations = (uses: readonly NameUse[]): string =>
     uses.map(({ variable }) => uses.findIndex(({ at }) => at === variable.at)).join();
-  return declarations(names) === declarations(after);
+  return declarations(allUses) === declarations(after);
 }

@@ -7,10 +7,10 @@ import type { FilePlace } from '../../../project/embedded/text.ts';
 import type { Project } from '../project/project.ts';
 
 export async function signatureHelp(place: FilePlace, project: Project): Promise<SignatureHelp | undefined> {
-  const found = await project.at(place);
+  const found = await project.scriptAt(place);
   const request = found && requestAt(found.script.text, found.offset);
   if (request === undefined) return undefined;
-  const words = request.words.map(({ text }) => text);
+  const words = request.args.map(({ text }) => text);
   const command = commandOf(words);
   if (command === undefined) return undefined;
   const parts = usageParts(command);

@@ -1,7 +1,7 @@
 /** The editor's workspace: finds the scripts at a position, and the lint configuration that applies to each file. */
 import { statSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
-import { reasonOf } from '../../../../base/system-error.ts';
+import { describeSystemError } from '../../../../base/system-error.ts';
 import { readExpandedSync } from '../../../../embedded/scripting/include/expand.ts';
 import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
 import { Linters } from '../../../project/check/config-file.ts';
@@ -10,20 +10,20 @@ import type { EmbeddedScript } from '../../../project/embedded/embedded-script.t
 import { isSourceFile, readEmbeddedScripts } from '../../../project/embedded/read-source-files.ts';
 import { SourceModules } from '../../../project/embedded/source-file.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
-import { readPreferringEditor, type TextOf } from '../../../project/file/read-text.ts';
+import { type EditorTextLookup, readPreferringEditor } from '../../../project/file/read-text.ts';
 import type { OpenFiles } from './open-files.ts';
 import { fromEmbeddedScript, fromLuaFiles, type Script } from './script.ts';
 
 export class Project {
   readonly files: OpenFiles;
   #sandboxes: Sandboxes | undefined;
-  readonly #textOf: TextOf;
+  readonly #textOf: EditorTextLookup;
   readonly #warn: (message: string) => void;
   /**
    * The last warning about `tidelock.lint.json`. That file is reread on every save, and the same warning shouldn't be
    * shown again each time.
    */
-  #warning: string | undefined;
+  #lastWarning: string | undefined;
   #directories: readonly string[] = [];
   readonly #linters = new Map<string, Linters>();
   readonly #luaFiles = new Map<string, LuaIndex>();
@@ -42,7 +42,7 @@ export class Project {
   }
 
   /** Sets the editor's workspace folders. */
-  open(directories: readonly string[]): void {
+  setWorkspaceFolders(directories: readonly string[]): void {
     this.#directories = [...directories].sort((a, b) => b.length - a.length);
     this.refresh();
   }
@@ -66,34 +66,36 @@ export class Project {
   #readLinters(directory: string): Linters {
     try {
       const linters = new Linters({}, directory);
-      this.#warning = undefined;
+      this.#lastWarning = undefined;
       return linters;
     } catch (error) {
-      const warning = `${reasonOf(error)}. Until you fix it, scripts are checked with the default settings.`;
-      if (this.#warning !== warning) this.#warn(warning);
-      this.#warning = warning;
+      const warning = `${describeSystemError(error)}. Until you fix it, scripts are checked with the default settings.`;
+      if (this.#lastWarning !== warning) this.#warn(warning);
+      this.#lastWarning = warning;
       return new Linters({}, '/');
     }
   }
 
   /** Returns the scripts that a file contains or is included in. */
-  async scriptsWith(path: string): Promise<readonly Script[]> {
-    if (isSourceFile(path)) return this.programScripts(path).map(fromEmbeddedScript);
+  async scriptsForFile(path: string): Promise<readonly Script[]> {
+    if (isSourceFile(path)) return this.embeddedScriptsIn(path).map(fromEmbeddedScript);
     const read = (file: string) => readPreferringEditor(file, this.#textOf);
-    return this.luaFilesAround(path)
+    return this.luaIndexFor(path)
       .scriptsIncluding(path)
       .map((file) => fromLuaFiles(readExpandedSync(file, read)));
   }
 
   /** Returns the scripts embedded in the strings of a source file. */
-  programScripts(path: string): readonly EmbeddedScript[] {
+  embeddedScriptsIn(path: string): readonly EmbeddedScript[] {
     const source = this.#textOf(path) ?? '';
     return readEmbeddedScripts(new Map([[path, source]]), new SourceModules('.', this.#textOf));
   }
 
   /** Returns the script at a position in a file, and the corresponding offset in the script. */
-  async at(place: FilePlace): Promise<{ readonly script: Script; readonly offset: number } | undefined> {
-    for (const script of await this.scriptsWith(place.file)) {
+  async scriptAt(
+    place: FilePlace,
+  ): Promise<{ readonly script: Script; readonly offset: number } | undefined> {
+    for (const script of await this.scriptsForFile(place.file)) {
       const offset = script.offsetAt(place);
       if (offset !== undefined) return { script, offset };
     }
@@ -105,7 +107,7 @@ export class Project {
   }
 
   /** Returns the Lua files of the workspace folder that contains a file, or else those in the file's directory. */
-  luaFilesAround(path: string): LuaIndex {
+  luaIndexFor(path: string): LuaIndex {
     const directory = this.#directoryOf(path);
     let files = this.#luaFiles.get(directory);
     if (files === undefined) {

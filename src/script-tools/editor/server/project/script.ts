@@ -14,7 +14,7 @@ import type { Span } from './location.ts';
 export interface Script {
   readonly text: string;
   /** Returns the file position of the character at an offset. */
-  placeOf(offset: number): FilePlace;
+  positionOf(offset: number): FilePlace;
   /** Returns the offset of a file position, or undefined if the position is outside the script. */
   offsetAt(place: FilePlace): number | undefined;
 }
@@ -25,7 +25,7 @@ export function fromLuaFiles(whole: ExpandedScript): Script {
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)];
   return {
     text,
-    placeOf: (offset) => {
+    positionOf: (offset) => {
       const line = starts.findLastIndex((start) => start <= offset);
       return { ...originOf(whole, line + 1), column: offset - (starts[line] as number) + 1 };
     },
@@ -37,8 +37,8 @@ export function fromLuaFiles(whole: ExpandedScript): Script {
 }
 
 /** Builds the script that is embedded in the strings of a source file. */
-export function fromEmbeddedScript({ pieces }: EmbeddedScript): Script {
-  return assemble(pieces, placeholderCode);
+export function fromEmbeddedScript({ fragments }: EmbeddedScript): Script {
+  return assemble(fragments, placeholderCode);
 }
 
 /** Maps a range in a script to a range in the user's file. */
@@ -47,8 +47,8 @@ export function spanOf(
   { start, end }: { readonly start: number; readonly end: number },
 ): Span {
   return {
-    start: script.placeOf(start),
-    end: end === start ? script.placeOf(start) : positionAfter(script, end),
+    start: script.positionOf(start),
+    end: end === start ? script.positionOf(start) : positionAfter(script, end),
   };
 }
 
@@ -57,6 +57,6 @@ export function spanOf(
  * may belong to the next string literal that the script is assembled from.
  */
 function positionAfter(script: Script, end: number): FilePlace {
-  const last = script.placeOf(end - 1);
+  const last = script.positionOf(end - 1);
   return { ...last, column: last.column + 1 };
 }

@@ -10,15 +10,15 @@ import type { Span } from './span.ts';
 /** How a claim ended, or `open` if it lasted until the end of the history. */
 export type ClaimEnd = 'deadline' | 'told' | 'released' | 'killed' | 'denied' | 'open';
 
-/** A period during which the library says that the client holds the lock. `askedUs` is when the client requested it. */
+/** A period during which the library says that the client holds the lock. `requestedAtUs` is when the client requested it. */
 export interface Claim extends Span {
-  readonly askedUs: number;
+  readonly requestedAtUs: number;
 }
 
 /** A granted lock. */
 export interface Hold {
   readonly name: string;
-  readonly asked: EventOf<'acquire'>;
+  readonly acquireEvent: EventOf<'acquire'>;
   readonly granted: EventOf<'granted'>;
   /**
    * The lock's claims, in chronological order and without overlaps. A lock that had already expired when it was granted
@@ -27,20 +27,20 @@ export interface Hold {
   readonly claims: readonly Claim[];
   /** The latest deadline that the library reported, or Infinity if it reports none. */
   readonly deadlineUs: number;
-  readonly end: ClaimEnd;
+  readonly endReason: ClaimEnd;
   /** The first notification that the lock was lost, if any. */
   readonly told: EventOf<'told'> | undefined;
   /** When the client first released the lock or died. */
-  readonly leftAt: number | undefined;
+  readonly leftAtUs: number | undefined;
 }
 
 interface OpenHold extends Hold {
-  readonly claims: { readonly askedUs: number; readonly fromUs: number; untilUs: number }[];
+  readonly claims: { readonly requestedAtUs: number; readonly fromUs: number; untilUs: number }[];
   deadlineUs: number;
-  end: ClaimEnd;
+  endReason: ClaimEnd;
   told: EventOf<'told'> | undefined;
-  leftAt: number | undefined;
-  isOver: boolean;
+  leftAtUs: number | undefined;
+  hasEnded: boolean;
 }
 
 /** The minimum length of a claim (a period during which a client is told that it holds a lock). */
@@ -50,30 +50,30 @@ export class ClaimTracker {
   readonly #holds = new Map<string, OpenHold>();
   readonly #holdsByClient = new Map<string, Set<OpenHold>>();
 
-  begin(asked: EventOf<'acquire'>, granted: EventOf<'granted'>): void {
-    const name = `${asked.client}/${asked.op}`;
+  onGranted(acquireEvent: EventOf<'acquire'>, granted: EventOf<'granted'>): void {
+    const name = `${acquireEvent.client}/${acquireEvent.op}`;
     const deadlineUs = granted.untilUs ?? Number.POSITIVE_INFINITY;
     const hold: OpenHold = {
       name,
-      asked,
+      acquireEvent,
       granted,
-      claims: [claimFrom(asked.at, granted.at, deadlineUs)],
+      claims: [createClaim(acquireEvent.at, granted.at, deadlineUs)],
       deadlineUs,
-      end: 'open',
+      endReason: 'open',
       told: undefined,
-      leftAt: undefined,
-      isOver: false,
+      leftAtUs: undefined,
+      hasEnded: false,
     };
     this.#holds.set(name, hold);
-    this.#openHoldsOf(asked.client).add(hold);
+    this.#openHoldsOf(acquireEvent.client).add(hold);
   }
 
-  extend({ client, lock, at: askedUs }: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
+  extend({ client, lock, at: requestedAtUs }: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
     const hold = this.#holds.get(`${client}/${lock}`);
-    if (hold !== undefined && untilUs !== undefined) renew(hold, { askedUs, fromUs: at, untilUs });
+    if (hold !== undefined && untilUs !== undefined) renew(hold, { requestedAtUs, fromUs: at, untilUs });
   }
 
-  tell(name: string, event: EventOf<'told'>): void {
+  onLossNotified(name: string, event: EventOf<'told'>): void {
     const hold = this.#holds.get(name);
     if (hold === undefined || hold.told !== undefined) return;
     hold.told = event;
@@ -84,24 +84,24 @@ export class ClaimTracker {
    * Records the library's answer when the client asks whether it still holds the lock. If the answer is yes, the
    * library is claiming that the lock is held at that moment, even if its deadline has passed.
    */
-  ask(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
+  onHeldQuery(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
     const hold = this.#holds.get(name);
     const last = hold?.claims.at(-1);
-    if (hold === undefined || last === undefined || hold.isOver) return;
+    if (hold === undefined || last === undefined || hold.hasEnded) return;
     if (!held) this.end(name, at, 'denied');
-    else if (untilUs !== undefined) renew(hold, { askedUs: at, fromUs: at, untilUs });
-    else if (at >= last.untilUs) hold.claims.push(claimFrom(at, at, at));
+    else if (untilUs !== undefined) renew(hold, { requestedAtUs: at, fromUs: at, untilUs });
+    else if (at >= last.untilUs) hold.claims.push(createClaim(at, at, at));
   }
 
   end(name: string, at: number, end: ClaimEnd): void {
     const hold = this.#holds.get(name);
     if (hold === undefined) return;
-    if (end !== 'told') hold.leftAt ??= at;
-    if (hold.isOver) return;
-    hold.isOver = true;
-    this.#openHoldsOf(hold.asked.client).delete(hold);
+    if (end !== 'told') hold.leftAtUs ??= at;
+    if (hold.hasEnded) return;
+    hold.hasEnded = true;
+    this.#openHoldsOf(hold.acquireEvent.client).delete(hold);
     const last = hold.claims.at(-1);
-    hold.end = last !== undefined && last.untilUs <= at ? 'deadline' : end;
+    hold.endReason = last !== undefined && last.untilUs <= at ? 'deadline' : end;
     if (last !== undefined) last.untilUs = Math.max(last.fromUs, Math.min(last.untilUs, at));
   }
 
@@ -126,18 +126,18 @@ export class ClaimTracker {
 
 /** Splits a multi-resource lock into one lock per resource. */
 function splitByResource(hold: Hold): readonly Hold[] {
-  const { resources } = hold.asked;
+  const { resources } = hold.acquireEvent;
   if (resources === undefined) return [hold];
-  return resources.map((resource) => ({ ...hold, asked: { ...hold.asked, resource } }));
+  return resources.map((resource) => ({ ...hold, acquireEvent: { ...hold.acquireEvent, resource } }));
 }
 
 /** Extends the lock's current claim to a new deadline, or starts a new claim if that one has expired. */
-function renew(hold: OpenHold, { askedUs, fromUs, untilUs }: Claim): void {
+function renew(hold: OpenHold, { requestedAtUs, fromUs, untilUs }: Claim): void {
   const last = hold.claims.at(-1);
-  if (last === undefined || hold.isOver) return;
+  if (last === undefined || hold.hasEnded) return;
   hold.deadlineUs = untilUs;
   if (fromUs <= last.untilUs) last.untilUs = Math.max(untilUs, fromUs + MIN_CLAIM_US);
-  else hold.claims.push(claimFrom(askedUs, fromUs, untilUs));
+  else hold.claims.push(createClaim(requestedAtUs, fromUs, untilUs));
 }
 
 /**
@@ -150,6 +150,6 @@ function finishClaim({ claims }: OpenHold, endAt: number): void {
   if (last?.untilUs === Number.POSITIVE_INFINITY) last.untilUs = Math.max(last.fromUs, endAt) + MIN_CLAIM_US;
 }
 
-function claimFrom(askedUs: number, fromUs: number, deadlineUs: number): OpenHold['claims'][number] {
-  return { askedUs, fromUs, untilUs: Math.max(deadlineUs, fromUs + MIN_CLAIM_US) };
+function createClaim(requestedAtUs: number, fromUs: number, deadlineUs: number): OpenHold['claims'][number] {
+  return { requestedAtUs, fromUs, untilUs: Math.max(deadlineUs, fromUs + MIN_CLAIM_US) };
 }

@@ -9,41 +9,47 @@ export interface KeyLifetime extends Span {
   readonly key: string;
   readonly owner: string;
   /** Why the key disappeared, or `open` if it never did. */
-  readonly end: 'key-released' | 'key-expired' | 'key-evicted' | 'back' | 'flush' | 'failover' | 'open';
+  readonly endReason: 'key-released' | 'key-expired' | 'key-evicted' | 'back' | 'flush' | 'failover' | 'open';
 }
 
 interface OpenLifetime extends KeyLifetime {
   untilUs: number;
-  end: KeyLifetime['end'];
+  endReason: KeyLifetime['endReason'];
 }
 
 export class KeyTracker {
   readonly #lifetimesByOwner = new Map<string, OpenLifetime[]>();
-  readonly #open = new Map<string, Set<OpenLifetime>>();
+  readonly #openByInstance = new Map<string, Set<OpenLifetime>>();
 
   /**
    * Records a grant or an extension. It starts a new lifetime if the owner's key doesn't exist at that moment, which
    * also happens when an extension recreates an expired key.
    */
-  grant({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
+  onKeyGranted({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
     if (this.#find(instance, key, owner) !== undefined) return;
     const untilUs = Number.POSITIVE_INFINITY;
-    const lifetime: OpenLifetime = { instance, key, owner, fromUs: at, untilUs, end: 'open' };
+    const lifetime: OpenLifetime = { instance, key, owner, fromUs: at, untilUs, endReason: 'open' };
     const lifetimes = this.#lifetimesByOwner.get(owner) ?? [];
     this.#lifetimesByOwner.set(owner, lifetimes);
     lifetimes.push(lifetime);
-    this.#openAt(instance).add(lifetime);
+    this.#openLifetimesOf(instance).add(lifetime);
   }
 
-  end({ at, kind, instance, key, owner }: EventOf<'key-released' | 'key-expired' | 'key-evicted'>): void {
+  onKeyRemoved({
+    at,
+    kind,
+    instance,
+    key,
+    owner,
+  }: EventOf<'key-released' | 'key-expired' | 'key-evicted'>): void {
     const lifetime = this.#find(instance, key, owner);
     if (lifetime !== undefined) this.#close(lifetime, at, kind);
   }
 
-  lose({ at, kind, instance, lost }: EventOf<'back' | 'flush' | 'failover'>): void {
+  onDataLoss({ at, kind, instance, lost }: EventOf<'back' | 'flush' | 'failover'>): void {
     if (lost.length === 0) return;
     const gone = new Set(lost);
-    for (const lifetime of this.#openAt(instance))
+    for (const lifetime of this.#openLifetimesOf(instance))
       if (gone.has(lifetime.key)) this.#close(lifetime, at, kind);
   }
 
@@ -51,23 +57,23 @@ export class KeyTracker {
     return this.#lifetimesByOwner;
   }
 
-  #close(lifetime: OpenLifetime, at: number, end: KeyLifetime['end']): void {
+  #close(lifetime: OpenLifetime, at: number, end: KeyLifetime['endReason']): void {
     lifetime.untilUs = at;
-    lifetime.end = end;
-    this.#openAt(lifetime.instance).delete(lifetime);
+    lifetime.endReason = end;
+    this.#openLifetimesOf(lifetime.instance).delete(lifetime);
   }
 
   #find(instance: string, key: string, owner: string): OpenLifetime | undefined {
     return this.#lifetimesByOwner
       .get(owner)
       ?.findLast(
-        (lifetime) => lifetime.end === 'open' && lifetime.instance === instance && lifetime.key === key,
+        (lifetime) => lifetime.endReason === 'open' && lifetime.instance === instance && lifetime.key === key,
       );
   }
 
-  #openAt(instance: string): Set<OpenLifetime> {
-    let lifetimes = this.#open.get(instance);
-    if (lifetimes === undefined) this.#open.set(instance, (lifetimes = new Set()));
+  #openLifetimesOf(instance: string): Set<OpenLifetime> {
+    let lifetimes = this.#openByInstance.get(instance);
+    if (lifetimes === undefined) this.#openByInstance.set(instance, (lifetimes = new Set()));
     return lifetimes;
   }
 }
@@ -78,10 +84,12 @@ export class KeyTracker {
  */
 export function keyLifetimesOf(
   keys: ReadonlyMap<string, readonly KeyLifetime[]>,
-  { name, asked }: Hold,
+  { name, acquireEvent }: Hold,
 ): readonly KeyLifetime[] {
   const lifetimes = keys.get(name) ?? [];
-  return asked.resources === undefined ? lifetimes : lifetimes.filter(({ key }) => key === asked.resource);
+  return acquireEvent.resources === undefined
+    ? lifetimes
+    : lifetimes.filter(({ key }) => key === acquireEvent.resource);
 }
 
 /** Returns the periods during which at least `count` of the keys existed, in order and without overlaps. */

@@ -15,33 +15,33 @@ export interface ActiveClaims {
 
 interface ClaimBoundary {
   readonly atUs: number;
-  readonly claimed: LockClaim;
-  readonly begins: boolean;
+  readonly claim: LockClaim;
+  readonly isStart: boolean;
 }
 
 /** Yields each claim as it starts, together with the other claims that are active on the same resource. */
 export function* claimsInOrder(
   holds: readonly Hold[],
 ): Iterable<{ readonly entering: LockClaim; readonly present: ActiveClaims }> {
-  for (const ofResource of byResource(holds).values()) {
+  for (const ofResource of groupByResource(holds).values()) {
     const present = { exclusive: new Set<LockClaim>(), shared: new Set<LockClaim>() };
-    for (const { claimed, begins } of listClaimBoundaries(ofResource)) {
-      const side = present[claimed.hold.asked.mode];
-      if (!begins) side.delete(claimed);
+    for (const { claim, isStart } of listClaimBoundaries(ofResource)) {
+      const side = present[claim.hold.acquireEvent.mode];
+      if (!isStart) side.delete(claim);
       else {
-        yield { entering: claimed, present };
-        side.add(claimed);
+        yield { entering: claim, present };
+        side.add(claim);
       }
     }
   }
 }
 
 /** Groups locks by resource, keeping the order in which they were granted. */
-export function byResource(holds: readonly Hold[]): ReadonlyMap<string, readonly Hold[]> {
+export function groupByResource(holds: readonly Hold[]): ReadonlyMap<string, readonly Hold[]> {
   const groups = new Map<string, Hold[]>();
   for (const hold of holds) {
-    const group = groups.get(hold.asked.resource);
-    if (group === undefined) groups.set(hold.asked.resource, [hold]);
+    const group = groups.get(hold.acquireEvent.resource);
+    if (group === undefined) groups.set(hold.acquireEvent.resource, [hold]);
     else group.push(hold);
   }
   return groups;
@@ -52,9 +52,9 @@ function listClaimBoundaries(holds: readonly Hold[]): readonly ClaimBoundary[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim) => ({ ...claim, hold })))
     .filter(({ fromUs, untilUs }) => fromUs < untilUs)
-    .flatMap((claimed) => [
-      { atUs: claimed.fromUs, claimed, begins: true },
-      { atUs: claimed.untilUs, claimed, begins: false },
+    .flatMap((claim) => [
+      { atUs: claim.fromUs, claim, isStart: true },
+      { atUs: claim.untilUs, claim, isStart: false },
     ])
-    .sort((a, b) => a.atUs - b.atUs || Number(a.begins) - Number(b.begins));
+    .sort((a, b) => a.atUs - b.atUs || Number(a.isStart) - Number(b.isStart));
 }

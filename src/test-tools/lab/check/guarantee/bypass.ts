@@ -1,29 +1,29 @@
 /**
- * The `bypass` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
+ * The `bypassChecker` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
-import { type Call, nameOf, type RunFacts } from '../facts/run-facts.ts';
+import { type Call, formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import { type AssumptionName, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
 
-const RELIES_ON: readonly AssumptionName[] = [...LEASE_ASSUMPTIONS, 'delayUs', 'pauseUs'];
+const REQUIRED_ASSUMPTIONS: readonly AssumptionName[] = [...LEASE_ASSUMPTIONS, 'delayUs', 'pauseUs'];
 
-export const bypass: Checker = {
-  promise: 'bypass',
-  about: 'Only a limited number of later callers overtake a waiting caller.',
-  isMade: ({ header }) => header.promises.bypass !== undefined,
-  *find(facts) {
+export const bypassChecker: Checker = {
+  guarantee: 'bypass',
+  description: 'Only a limited number of later callers overtake a waiting caller.',
+  appliesTo: ({ header }) => header.promises.bypass !== undefined,
+  *findViolations(facts) {
     const bound = facts.header.promises.bypass ?? Number.POSITIVE_INFINITY;
     const waiting = new Map<string, Map<Call, number>>();
-    for (const { call, begins } of listWaitBoundaries(facts)) {
-      const { resources = [call.resource] } = call.asked as EventOf<'acquire'>;
+    for (const { call, isStart } of listWaitBoundaries(facts)) {
+      const { resources = [call.resource] } = call.requestEvent as EventOf<'acquire'>;
       for (const resource of resources) {
         let queue = waiting.get(resource);
         if (queue === undefined) waiting.set(resource, (queue = new Map()));
         // Only track callers that wait for a single resource. A caller that wants several needs them all at once, so
         // others may legitimately overtake it on any one of them.
-        if (begins && resources.length === 1) queue.set(call, 0);
-        if (begins) continue;
+        if (isStart && resources.length === 1) queue.set(call, 0);
+        if (isStart) continue;
         queue.delete(call);
         yield* countOvertakes(call, queue, bound);
       }
@@ -34,25 +34,25 @@ export const bypass: Checker = {
 interface WaitBoundary {
   readonly atUs: number;
   readonly call: Call;
-  readonly begins: boolean;
+  readonly isStart: boolean;
 }
 
 /**
  * Returns when each `acquire` call started and stopped waiting, in order. A call also stops waiting if it is aborted,
  * its client dies, or the run ends.
  */
-function listWaitBoundaries({ calls, endAt }: RunFacts): readonly WaitBoundary[] {
+function listWaitBoundaries({ calls, endAtUs }: RunFacts): readonly WaitBoundary[] {
   return calls
-    .filter(({ asked }) => asked.kind === 'acquire')
+    .filter(({ requestEvent }) => requestEvent.kind === 'acquire')
     .flatMap((call) => [
-      { atUs: call.asked.at, call, begins: true },
+      { atUs: call.requestEvent.at, call, isStart: true },
       {
-        atUs: Math.min(call.outcome?.at ?? endAt, call.abortedAt ?? endAt, call.killedAt ?? endAt),
+        atUs: Math.min(call.outcome?.at ?? endAtUs, call.abortedAtUs ?? endAtUs, call.killedAtUs ?? endAtUs),
         call,
-        begins: false,
+        isStart: false,
       },
     ])
-    .sort((a, b) => a.atUs - b.atUs || Number(b.begins) - Number(a.begins));
+    .sort((a, b) => a.atUs - b.atUs || Number(b.isStart) - Number(a.isStart));
 }
 
 /**
@@ -62,22 +62,25 @@ function listWaitBoundaries({ calls, endAt }: RunFacts): readonly WaitBoundary[]
 function* countOvertakes(granted: Call, queue: Map<Call, number>, bound: number): Iterable<Violation> {
   if (granted.outcome?.kind !== 'granted') return;
   for (const [waiter, count] of queue) {
-    if (waiter.asked.at >= granted.asked.at) continue;
+    if (waiter.requestEvent.at >= granted.requestEvent.at) continue;
     queue.set(waiter, count + 1);
     if (count + 1 === bound + 1) yield createViolation(waiter, granted, count + 1);
   }
 }
 
-function createViolation({ asked, resource }: Call, granted: Call, count: number): Violation {
-  const atUs = granted.outcome?.at ?? granted.asked.at;
+function createViolation({ requestEvent, resource }: Call, granted: Call, count: number): Violation {
+  const atUs = granted.outcome?.at ?? granted.requestEvent.at;
   return {
     promise: 'bypass',
-    sinceUs: asked.at,
+    sinceUs: requestEvent.at,
     atUs,
     untilUs: atUs,
-    locks: [nameOf(asked.client, asked.op), nameOf(granted.asked.client, granted.asked.op)],
+    locks: [
+      formatCallId(requestEvent.client, requestEvent.op),
+      formatCallId(granted.requestEvent.client, granted.requestEvent.op),
+    ],
     resource,
-    sentence: `${asked.client} has been waiting for ${resource} since ${formatInstant(asked.at)}, but ${granted.asked.client} asked later and acquires it at ${formatInstant(atUs)}, so ${asked.client} has been overtaken ${count === 1 ? 'once' : `${count} times`}.`,
-    reliesOn: RELIES_ON,
+    sentence: `${requestEvent.client} has been waiting for ${resource} since ${formatInstant(requestEvent.at)}, but ${granted.requestEvent.client} asked later and acquires it at ${formatInstant(atUs)}, so ${requestEvent.client} has been overtaken ${count === 1 ? 'once' : `${count} times`}.`,
+    reliesOn: REQUIRED_ASSUMPTIONS,
   };
 }

@@ -1,10 +1,10 @@
 /**
- * The `clean` guarantee: no leaked timers, unhandled rejections, uncaught or swallowed errors, busy loops or use of
+ * The `cleanChecker` guarantee: no leaked timers, unhandled rejections, uncaught or swallowed errors, busy loops or use of
  * real time.
  */
 import type { EventKind, LabEvent, MisbehaviourEvent } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
-import { always, type Checker, type Violation } from './violation.ts';
+import { alwaysApplies, type Checker, type Violation } from './violation.ts';
 
 /** The phrase that describes each kind of misbehaviour in a report. */
 const DESCRIPTIONS: Readonly<Record<MisbehaviourEvent['kind'], string>> = {
@@ -16,11 +16,11 @@ const DESCRIPTIONS: Readonly<Record<MisbehaviourEvent['kind'], string>> = {
   'lost-error': "swallows the callback's error",
 };
 
-export const clean: Checker = {
-  promise: 'clean',
-  about: "The library doesn't leak timers, mishandle errors or bypass the simulation.",
-  isMade: always,
-  *find({ events }) {
+export const cleanChecker: Checker = {
+  guarantee: 'clean',
+  description: "The library doesn't leak timers, mishandle errors or bypass the simulation.",
+  appliesTo: alwaysApplies,
+  *findViolations({ events }) {
     for (const event of events) if (isMisbehaviour(event)) yield createViolation(event);
   },
 };

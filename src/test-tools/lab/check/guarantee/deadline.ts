@@ -1,5 +1,5 @@
 /**
- * The `deadline` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
+ * The `deadlineChecker` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
  * must exist on a majority of the instances.
  */
 import { formatDuration, formatInstant } from '../../history/instant.ts';
@@ -7,28 +7,31 @@ import type { Hold } from '../facts/claim.ts';
 import { findQuorumSpans, firstGap, type KeyLifetime, keyLifetimesOf } from '../facts/key-life.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';
-import { always, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
+import { alwaysApplies, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
 
-export const deadline: Checker = {
-  promise: 'deadline',
-  about: "A lock's key stays on a majority of the servers until the lock's deadline.",
-  isMade: always,
-  *find(facts) {
-    const watched = watchedResources(facts);
+export const deadlineChecker: Checker = {
+  guarantee: 'deadline',
+  description: "A lock's key stays on a majority of the servers until the lock's deadline.",
+  appliesTo: alwaysApplies,
+  *findViolations(facts) {
+    const watched = findResourcesWithKeys(facts);
     for (const hold of facts.holds) {
       if (wasExpiredWhenGranted(hold)) {
-        yield expiredGrantViolation(hold);
+        yield createExpiredGrantViolation(hold);
         continue;
       }
-      if (!watched.has(hold.asked.resource)) continue;
-      const lives = keyLifetimesOf(facts.keys, hold);
+      if (!watched.has(hold.acquireEvent.resource)) continue;
+      const lifetimes = keyLifetimesOf(facts.keyLifetimes, hold);
       const quorumSpans = findQuorumSpans(
-        ignoreAllowedDataLoss(lives, facts.header.assumptions.amnesia),
+        ignoreAllowedDataLoss(lifetimes, facts.header.assumptions.amnesia),
         quorumOf(facts),
       );
-      const found = firstUncovered(hold, quorumSpans);
+      const found = findSpanWithoutQuorum(hold, quorumSpans);
       if (found !== undefined)
-        yield missingKeysViolation(hold, found, { lives, of: facts.header.instances.length });
+        yield createMissingKeysViolation(hold, found, {
+          lifetimes,
+          instanceCount: facts.header.instances.length,
+        });
     }
   },
 };
@@ -38,7 +41,11 @@ function wasExpiredWhenGranted({ granted }: Hold): boolean {
   return granted.untilUs !== undefined && granted.untilUs <= granted.at;
 }
 
-function expiredGrantViolation({ asked: { client, resource, at }, granted, name }: Hold): Violation {
+function createExpiredGrantViolation({
+  acquireEvent: { client, resource, at },
+  granted,
+  name,
+}: Hold): Violation {
   return {
     promise: 'deadline',
     sinceUs: at,
@@ -75,21 +82,21 @@ function ignoreAllowedDataLoss(lives: readonly KeyLifetime[], amnesia: number): 
   );
 }
 
-function endedByDataLoss({ end }: KeyLifetime): boolean {
-  return end === 'back' || end === 'flush' || end === 'failover';
+function endedByDataLoss({ endReason }: KeyLifetime): boolean {
+  return endReason === 'back' || endReason === 'flush' || endReason === 'failover';
 }
 
 /**
  * Returns the resources for which the history contains at least one Redis key. The lab can't check the keys of any
  * other resource.
  */
-function watchedResources({ keys }: RunFacts): ReadonlySet<string> {
+function findResourcesWithKeys({ keyLifetimes }: RunFacts): ReadonlySet<string> {
   const names = new Set<string>();
-  for (const lives of keys.values()) for (const { key } of lives) names.add(key);
+  for (const lives of keyLifetimes.values()) for (const { key } of lives) names.add(key);
   return names;
 }
 
-function firstUncovered(hold: Hold, quorumSpans: readonly Span[]): Span | undefined {
+function findSpanWithoutQuorum(hold: Hold, quorumSpans: readonly Span[]): Span | undefined {
   for (const claim of hold.claims) {
     const atUs = firstGap(requiredKeySpan(claim, hold), quorumSpans);
     if (atUs !== undefined) return { fromUs: atUs, untilUs: claim.untilUs };
@@ -105,15 +112,21 @@ function requiredKeySpan({ fromUs, untilUs }: Span, { deadlineUs }: Hold): Span 
   return { fromUs, untilUs: Number.isFinite(deadlineUs) ? untilUs : Math.min(untilUs, fromUs + 1) };
 }
 
-interface Evidence {
-  readonly lives: readonly KeyLifetime[];
-  readonly of: number;
+interface KeyEvidence {
+  readonly lifetimes: readonly KeyLifetime[];
+  readonly instanceCount: number;
 }
 
-function missingKeysViolation(hold: Hold, { fromUs, untilUs }: Span, { lives, of }: Evidence): Violation {
-  const { client, resource, at } = hold.asked;
+function createMissingKeysViolation(
+  hold: Hold,
+  { fromUs, untilUs }: Span,
+  { lifetimes, instanceCount }: KeyEvidence,
+): Violation {
+  const { client, resource, at } = hold.acquireEvent;
   const count = new Set(
-    lives.filter((life) => life.fromUs <= fromUs && fromUs < life.untilUs).map(({ instance }) => instance),
+    lifetimes
+      .filter((life) => life.fromUs <= fromUs && fromUs < life.untilUs)
+      .map(({ instance }) => instance),
   ).size;
   const early =
     fromUs === hold.granted.at
@@ -126,7 +139,7 @@ function missingKeysViolation(hold: Hold, { fromUs, untilUs }: Span, { lives, of
     untilUs,
     locks: [hold.name],
     resource,
-    sentence: `${client} ${early}, but its key ${of === 1 ? 'is no longer in Redis' : `exists on ${count} of ${of} servers`}.`,
+    sentence: `${client} ${early}, but its key ${instanceCount === 1 ? 'is no longer in Redis' : `exists on ${count} of ${instanceCount} servers`}.`,
     reliesOn: LEASE_ASSUMPTIONS,
   };
 }

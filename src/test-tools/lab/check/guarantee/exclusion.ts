@@ -1,36 +1,44 @@
 /**
- * The `exclusion` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
+ * The `exclusionChecker` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
  */
 import { formatDuration, formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
 import { claimsInOrder, type LockClaim } from '../facts/overlap.ts';
-import { type AssumptionName, always, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
+import {
+  type AssumptionName,
+  alwaysApplies,
+  type Checker,
+  LEASE_ASSUMPTIONS,
+  type Violation,
+} from './violation.ts';
 
-export const exclusion: Checker = {
-  promise: 'exclusion',
-  about: 'Two clients never hold the same lock at once.',
-  isMade: always,
-  *find({ holds }) {
-    const mutexes = holds.filter(({ asked }) => asked.mode === 'exclusive' && asked.limit === 1);
+export const exclusionChecker: Checker = {
+  guarantee: 'exclusion',
+  description: 'Two clients never hold the same lock at once.',
+  appliesTo: alwaysApplies,
+  *findViolations({ holds }) {
+    const mutexes = holds.filter(
+      ({ acquireEvent }) => acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1,
+    );
     for (const { entering, present } of claimsInOrder(mutexes))
       for (const other of present.exclusive)
-        if (other.hold !== entering.hold) yield overlapViolation('exclusion', other, entering);
+        if (other.hold !== entering.hold) yield createOverlapViolation('exclusion', other, entering);
   },
 };
 
 /** Builds the violation for two conflicting claims that overlap. */
-export function overlapViolation(
+export function createOverlapViolation(
   promise: Violation['promise'],
   first: LockClaim,
   second: LockClaim,
 ): Violation {
   const untilUs = Math.min(first.untilUs, second.untilUs);
-  const { resource } = second.hold.asked;
+  const { resource } = second.hold.acquireEvent;
   const both = [first.hold, second.hold];
   const length = formatDuration(untilUs - second.fromUs);
   return {
     promise,
-    sinceUs: Math.min(...both.map(({ asked }) => asked.at)),
+    sinceUs: Math.min(...both.map(({ acquireEvent }) => acquireEvent.at)),
     atUs: second.fromUs,
     untilUs,
     locks: both.map(({ name }) => name),
@@ -41,19 +49,19 @@ export function overlapViolation(
 }
 
 function describeClaimStart({ hold, fromUs }: LockClaim): string {
-  const { client } = hold.asked;
+  const { client } = hold.acquireEvent;
   return fromUs === hold.granted.at ? `${client} acquires` : `${client} is told that it still holds`;
 }
 
 /** Describes the earlier holder: when it acquired the lock, and when and how it stopped holding it. */
 function describeEarlierHolder({ hold, untilUs }: LockClaim): string {
-  const { client } = hold.asked;
+  const { client } = hold.acquireEvent;
   const last = hold.claims.at(-1)?.untilUs;
-  const word = last === untilUs ? END_DESCRIPTIONS[hold.end] : 'held until';
+  const word = last === untilUs ? END_DESCRIPTIONS[hold.endReason] : 'held until';
   return `${client} holds it (acquired at ${formatInstant(hold.granted.at)}, ${word} ${formatInstant(untilUs)})`;
 }
 
-const END_DESCRIPTIONS: Readonly<Record<Hold['end'], string>> = {
+const END_DESCRIPTIONS: Readonly<Record<Hold['endReason'], string>> = {
   deadline: 'valid until',
   told: 'reported lost at',
   released: 'released at',

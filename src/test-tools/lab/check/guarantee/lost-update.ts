@@ -1,14 +1,14 @@
 /** The `createViolation-update` guarantee: every write that a fenced resource accepts is based on the previous accepted value. */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
-import { nameOf } from '../facts/run-facts.ts';
+import { formatCallId } from '../facts/run-facts.ts';
 import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation.ts';
 
-export const lostUpdate: Checker = {
-  promise: 'lost-update',
-  about: 'A resource that checks fencing tokens never accepts a write based on a stale read.',
-  isMade: ({ header }) => header.promises.fenced,
-  *find({ events }) {
+export const lostUpdateChecker: Checker = {
+  guarantee: 'lost-update',
+  description: 'A resource that checks fencing tokens never accepts a write based on a stale read.',
+  appliesTo: ({ header }) => header.promises.fenced,
+  *findViolations({ events }) {
     const last = new Map<string, EventOf<'write'>>();
     for (const event of events) {
       if (event.kind !== 'write' || !event.accepted) continue;
@@ -28,7 +28,7 @@ function createViolation(
     sinceUs: 0,
     atUs: at,
     untilUs: at,
-    locks: [nameOf(before.client, before.lock), nameOf(client, lock)],
+    locks: [formatCallId(before.client, before.lock), formatCallId(client, lock)],
     resource,
     sentence: `${client} reads ${read} from ${resource} and writes ${value} at ${formatInstant(at)}, but ${before.client} wrote ${before.value} in between, so that update is lost.`,
     reliesOn: DATA_LOSS_ASSUMPTIONS,

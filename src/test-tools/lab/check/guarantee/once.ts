@@ -5,40 +5,50 @@
 import type { EventOf } from '../../history/event.ts';
 import { formatDuration, formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
-import { nameOf, type RunFacts } from '../facts/run-facts.ts';
+import { formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import { type Checker, CLOCK_ASSUMPTIONS, LEASE_ASSUMPTIONS } from './violation.ts';
 
 /** The resolution of the servers' clocks. */
 const CLOCK_RESOLUTION_US = 2_000;
 
-export const oncePerPeriod: Checker = {
-  promise: 'once-per-period',
-  about: 'Runs of a periodic job are at least half a period apart.',
-  isMade: ({ events }) => events.some(({ kind }) => kind === 'ran'),
-  *find(facts) {
+export const oncePerPeriodChecker: Checker = {
+  guarantee: 'once-per-period',
+  description: 'Runs of a periodic job are at least half a period apart.',
+  appliesTo: ({ events }) => events.some(({ kind }) => kind === 'ran'),
+  *findViolations(facts) {
     const rate = 1 - facts.header.assumptions.clockRateBound;
     for (const { event, earlier, later } of pairWithPrevious(
       facts,
       'ran',
-      (_, { asked }) => asked.resource,
+      (_, { acquireEvent }) => acquireEvent.resource,
     )) {
       // The schedule is advanced some time between a call and its run.
-      const apartUs = event.at - earlier.asked.at;
+      const apartUs = event.at - earlier.acquireEvent.at;
       if (apartUs >= (event.periodUs / 2) * rate - CLOCK_RESOLUTION_US) continue;
-      const sentence = `${event.client} runs the job ${later.asked.resource} at ${formatInstant(event.at)}, at most ${formatDuration(apartUs)} after ${earlier.asked.client} did, although its period is ${formatDuration(event.periodUs)}.`;
-      yield { promise: 'once-per-period', ...spanOf(earlier, later), sentence, reliesOn: LEASE_ASSUMPTIONS };
+      const sentence = `${event.client} runs the job ${later.acquireEvent.resource} at ${formatInstant(event.at)}, at most ${formatDuration(apartUs)} after ${earlier.acquireEvent.client} did, although its period is ${formatDuration(event.periodUs)}.`;
+      yield {
+        promise: 'once-per-period',
+        ...violationFieldsOf(earlier, later),
+        sentence,
+        reliesOn: LEASE_ASSUMPTIONS,
+      };
     }
   },
 };
 
-export const oneAdopter: Checker = {
-  promise: 'one-adopter',
-  about: 'A transferred lock is adopted only once.',
-  isMade: ({ events }) => events.some(({ kind }) => kind === 'adopted'),
-  *find(facts) {
+export const oneAdopterChecker: Checker = {
+  guarantee: 'one-adopter',
+  description: 'A transferred lock is adopted only once.',
+  appliesTo: ({ events }) => events.some(({ kind }) => kind === 'adopted'),
+  *findViolations(facts) {
     for (const { event, earlier, later } of pairWithPrevious(facts, 'adopted', ({ ticket }) => ticket)) {
-      const sentence = `${event.client} adopts a ticket for ${later.asked.resource} at ${formatInstant(event.at)}, which ${earlier.asked.client} has adopted at ${formatInstant(earlier.granted.at)}.`;
-      yield { promise: 'one-adopter', ...spanOf(earlier, later), sentence, reliesOn: CLOCK_ASSUMPTIONS };
+      const sentence = `${event.client} adopts a ticket for ${later.acquireEvent.resource} at ${formatInstant(event.at)}, which ${earlier.acquireEvent.client} has adopted at ${formatInstant(earlier.granted.at)}.`;
+      yield {
+        promise: 'one-adopter',
+        ...violationFieldsOf(earlier, later),
+        sentence,
+        reliesOn: CLOCK_ASSUMPTIONS,
+      };
     }
   },
 };
@@ -55,22 +65,22 @@ function* pairWithPrevious<Kind extends 'ran' | 'adopted'>(
   for (const each of events) {
     if ('memory' in each && each.memory !== 'kept') lostAtUs = each.at;
     const later =
-      each.kind === kind && 'lock' in each ? byName.get(nameOf(each.client, each.lock)) : undefined;
+      each.kind === kind && 'lock' in each ? byName.get(formatCallId(each.client, each.lock)) : undefined;
     if (later === undefined) continue;
     const event = each as EventOf<Kind>;
     const earlier = previous.get(subjectOf(event, later));
     previous.set(subjectOf(event, later), later);
-    if (earlier !== undefined && lostAtUs < earlier.asked.at) yield { event, earlier, later };
+    if (earlier !== undefined && lostAtUs < earlier.acquireEvent.at) yield { event, earlier, later };
   }
 }
 
-function spanOf(earlier: Hold, later: Hold) {
+function violationFieldsOf(earlier: Hold, later: Hold) {
   const { at } = later.granted;
   return {
-    sinceUs: earlier.asked.at,
+    sinceUs: earlier.acquireEvent.at,
     atUs: at,
     untilUs: at,
     locks: [earlier.name, later.name],
-    resource: later.asked.resource,
+    resource: later.acquireEvent.resource,
   };
 }

@@ -1,29 +1,32 @@
-/** The `permits` guarantee: a semaphore never has more holders than permits. */
+/** The `permitsChecker` guarantee: a semaphore never has more holders than permits. */
 import { formatInstant } from '../../history/instant.ts';
 import { claimsInOrder, type LockClaim } from '../facts/overlap.ts';
 import { assumptionsForLocks } from './exclusion.ts';
 import type { Checker, Violation } from './violation.ts';
 
-export const permits: Checker = {
-  promise: 'permits',
-  about: 'A semaphore never has more holders than permits.',
-  isMade: ({ holds }) => holds.some(({ asked }) => asked.limit > 1),
-  *find({ holds }) {
-    const semaphores = holds.filter(({ asked }) => asked.mode === 'exclusive' && asked.limit > 1);
+export const permitsChecker: Checker = {
+  guarantee: 'permits',
+  description: 'A semaphore never has more holders than permits.',
+  appliesTo: ({ holds }) => holds.some(({ acquireEvent }) => acquireEvent.limit > 1),
+  *findViolations({ holds }) {
+    const semaphores = holds.filter(
+      ({ acquireEvent }) => acquireEvent.mode === 'exclusive' && acquireEvent.limit > 1,
+    );
     for (const { entering, present } of claimsInOrder(semaphores)) {
       const others = [...present.exclusive].filter(({ hold }) => hold !== entering.hold);
-      if (others.length >= entering.hold.asked.limit) yield tooManyHoldersViolation(entering, others);
+      if (others.length >= entering.hold.acquireEvent.limit)
+        yield createTooManyHoldersViolation(entering, others);
     }
   },
 };
 
-function tooManyHoldersViolation(entering: LockClaim, others: readonly LockClaim[]): Violation {
+function createTooManyHoldersViolation(entering: LockClaim, others: readonly LockClaim[]): Violation {
   const all = [...others, entering];
-  const { client, resource, limit } = entering.hold.asked;
-  const names = others.map(({ hold }) => hold.asked.client).join(', ');
+  const { client, resource, limit } = entering.hold.acquireEvent;
+  const names = others.map(({ hold }) => hold.acquireEvent.client).join(', ');
   return {
     promise: 'permits',
-    sinceUs: Math.min(...all.map(({ hold }) => hold.asked.at)),
+    sinceUs: Math.min(...all.map(({ hold }) => hold.acquireEvent.at)),
     atUs: entering.fromUs,
     untilUs: Math.min(...all.map(({ untilUs }) => untilUs)),
     locks: all.map(({ hold }) => hold.name),

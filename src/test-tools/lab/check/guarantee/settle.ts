@@ -1,32 +1,41 @@
-/** The `settles` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
+/** The `settlementChecker` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
 import { formatDuration, formatInstant } from '../../history/instant.ts';
-import { type Call, nameOf } from '../facts/run-facts.ts';
+import { type Call, formatCallId } from '../facts/run-facts.ts';
 import { addRunningTime } from '../facts/span.ts';
-import { always, type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';
+import { alwaysApplies, type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';
 
-export const settles: Checker = {
-  promise: 'settles',
-  about: 'Every call resolves or rejects in time, whatever happens to the network.',
-  isMade: always,
-  *find({ calls, header, pauses, endAt }) {
+export const settlementChecker: Checker = {
+  guarantee: 'settles',
+  description: 'Every call resolves or rejects in time, whatever happens to the network.',
+  appliesTo: alwaysApplies,
+  *findViolations({ calls, header, pauses, endAtUs }) {
     const { settleUs } = header.promises;
     for (const call of calls) {
-      const dueUs = addRunningTime(call.asked.at, settleUs, pauses.get(call.asked.client) ?? []);
-      const settledAt = call.outcome?.at ?? call.killedAt ?? Number.POSITIVE_INFINITY;
-      if (settledAt > dueUs && endAt > dueUs) yield createViolation(call, dueUs, Math.min(settledAt, endAt));
+      const dueUs = addRunningTime(
+        call.requestEvent.at,
+        settleUs,
+        pauses.get(call.requestEvent.client) ?? [],
+      );
+      const settledAt = call.outcome?.at ?? call.killedAtUs ?? Number.POSITIVE_INFINITY;
+      if (settledAt > dueUs && endAtUs > dueUs)
+        yield createViolation(call, dueUs, Math.min(settledAt, endAtUs));
     }
   },
 };
 
-function createViolation({ asked, resource, outcome }: Call, atUs: number, untilUs: number): Violation {
-  const { client, op, kind, at } = asked;
+function createViolation(
+  { requestEvent, resource, outcome }: Call,
+  atUs: number,
+  untilUs: number,
+): Violation {
+  const { client, op, kind, at } = requestEvent;
   const end = outcome === undefined ? 'is still pending after' : 'takes';
   return {
     promise: 'settles',
     sinceUs: at,
     atUs,
     untilUs,
-    locks: [nameOf(client, kind === 'acquire' ? op : asked.lock)],
+    locks: [formatCallId(client, kind === 'acquire' ? op : requestEvent.lock)],
     resource,
     sentence: `${client}'s call to ${kind} ${resource} at ${formatInstant(at)} should resolve or reject by ${formatInstant(atUs)}, but it ${end} ${formatDuration(untilUs - at)}.`,
     reliesOn: CLOCK_ASSUMPTIONS,

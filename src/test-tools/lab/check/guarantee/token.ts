@@ -1,21 +1,21 @@
 /**
- * The `tokens` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
+ * The `fencingTokenChecker` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
  * than that grant.
  */
 import { formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
-import { byResource } from '../facts/overlap.ts';
+import { groupByResource } from '../facts/overlap.ts';
 import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation.ts';
 
-export const tokens: Checker = {
-  promise: 'tokens',
-  about: 'Fencing tokens are unique for a resource and increase from holder to holder.',
-  isMade: ({ header }) => header.promises.fenced,
-  *find({ holds }) {
-    const mutexes = holds.filter(({ asked }) => asked.limit === 1);
-    for (const ofResource of byResource(mutexes).values()) {
+export const fencingTokenChecker: Checker = {
+  guarantee: 'tokens',
+  description: 'Fencing tokens are unique for a resource and increase from holder to holder.',
+  appliesTo: ({ header }) => header.promises.fenced,
+  *findViolations({ holds }) {
+    const mutexes = holds.filter(({ acquireEvent }) => acquireEvent.limit === 1);
+    for (const ofResource of groupByResource(mutexes).values()) {
       yield* findMissingTokens(ofResource);
-      yield* findDuplicateTokens(ofResource.filter(({ asked }) => asked.mode === 'exclusive'));
+      yield* findDuplicateTokens(ofResource.filter(({ acquireEvent }) => acquireEvent.mode === 'exclusive'));
       yield* findDecreasingTokens(ofResource);
     }
   },
@@ -43,16 +43,17 @@ function* findDuplicateTokens(holds: readonly Hold[]): Iterable<Violation> {
  * Readers may share a token with each other and with the preceding writer.
  */
 function* findDecreasingTokens(holds: readonly Hold[]): Iterable<Violation> {
-  const asking = [...holds].sort((a, b) => a.asked.at - b.asked.at);
+  const asking = [...holds].sort((a, b) => a.acquireEvent.at - b.acquireEvent.at);
   const largest: { exclusive: Hold | undefined; shared: Hold | undefined } = {
     exclusive: undefined,
     shared: undefined,
   };
   let next = 0;
   for (const hold of asking) {
-    for (; (holds[next]?.granted.at ?? Number.POSITIVE_INFINITY) < hold.asked.at; next++) {
+    for (; (holds[next]?.granted.at ?? Number.POSITIVE_INFINITY) < hold.acquireEvent.at; next++) {
       const earlier = holds[next] as Hold;
-      if (tokenOf(earlier) > tokenOf(largest[earlier.asked.mode])) largest[earlier.asked.mode] = earlier;
+      if (tokenOf(earlier) > tokenOf(largest[earlier.acquireEvent.mode]))
+        largest[earlier.acquireEvent.mode] = earlier;
     }
     const before = findEarlierLargerGrant(hold, largest);
     if (before !== undefined)
@@ -69,7 +70,7 @@ function findEarlierLargerGrant(
 ): Hold | undefined {
   const token = hold.granted.token;
   if (token === undefined) return undefined;
-  if (hold.asked.mode === 'shared') return token < tokenOf(exclusive) ? exclusive : undefined;
+  if (hold.acquireEvent.mode === 'shared') return token < tokenOf(exclusive) ? exclusive : undefined;
   if (token < tokenOf(exclusive)) return exclusive;
   return token < tokenOf(shared) ? shared : undefined;
 }
@@ -78,13 +79,13 @@ function tokenOf(hold: Hold | undefined): number {
   return hold?.granted.token ?? -1;
 }
 
-function describeGrant({ asked, granted }: Hold): string {
-  return `${asked.client} already got token ${granted.token} at ${formatInstant(granted.at)}`;
+function describeGrant({ acquireEvent, granted }: Hold): string {
+  return `${acquireEvent.client} already got token ${granted.token} at ${formatInstant(granted.at)}`;
 }
 
 function createViolation(holds: readonly Hold[], what: string): Violation {
   const last = holds.at(-1) as Hold;
-  const { client, resource } = last.asked;
+  const { client, resource } = last.acquireEvent;
   return {
     promise: 'tokens',
     // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.

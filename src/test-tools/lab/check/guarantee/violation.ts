@@ -68,13 +68,13 @@ export interface Violation {
 
 /** Checks one guarantee. */
 export interface Checker {
-  readonly promise: GuaranteeName;
+  readonly guarantee: GuaranteeName;
   /** The guarantee's description in reports. */
-  readonly about: string;
+  readonly description: string;
   /** Whether the guarantee applies to this library and run. */
-  isMade(facts: RunFacts): boolean;
+  appliesTo(facts: RunFacts): boolean;
   /** Yields the violations in chronological order. Only the first {@link MAX_VIOLATIONS} are used. */
-  find(facts: RunFacts): Iterable<Violation>;
+  findViolations(facts: RunFacts): Iterable<Violation>;
 }
 
 /** The maximum number of violations to report for each guarantee. */
@@ -87,5 +87,5 @@ export const DATA_LOSS_ASSUMPTIONS: readonly AssumptionName[] = ['amnesia', 'evi
 /** The assumptions that any lock with a TTL relies on. */
 export const LEASE_ASSUMPTIONS: readonly AssumptionName[] = [...CLOCK_ASSUMPTIONS, ...DATA_LOSS_ASSUMPTIONS];
 
-/** Use as `isMade` for a guarantee that applies to every library. */
-export const always = (): boolean => true;
+/** Use as `appliesTo` for a guarantee that applies to every library. */
+export const alwaysApplies = (): boolean => true;

@@ -4,7 +4,7 @@
  */
 import { formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
-import { byResource } from '../facts/overlap.ts';
+import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { assumptionsForLocks } from '../guarantee/exclusion.ts';
 import type { Violation } from '../guarantee/violation.ts';
@@ -12,7 +12,8 @@ import { stepsOf } from './mutex.ts';
 import { type LinearizationResult, linearize } from './search.ts';
 
 /** The guarantee's description in reports. */
-export const LINEARIZABLE = 'A mutex behaves as if grants and releases happened one at a time.';
+export const LINEARIZABILITY_DESCRIPTION =
+  'A mutex behaves as if grants and releases happened one at a time.';
 
 /** The result of the check. `undecided` lists the resources for which the search reached its size limit. */
 export interface LinearizabilityResult {
@@ -26,38 +27,41 @@ export interface LinearizabilityResult {
 export function checkMutexLinearizability({ holds }: RunFacts): LinearizabilityResult {
   const violations: Violation[] = [];
   const undecided: string[] = [];
-  for (const [resource, ofResource] of byResource(holds)) {
+  for (const [resource, ofResource] of groupByResource(holds)) {
     if (!ofResource.every(isMutex)) continue;
     const answer = linearize(stepsOf(ofResource));
-    if (answer.kind === 'illegal') violations.push(explain(resource, answer));
+    if (answer.kind === 'illegal') violations.push(createViolation(resource, answer));
     if (answer.kind === 'unknown') undecided.push(resource);
   }
   return { violations, undecided };
 }
 
-function isMutex({ asked }: Hold): boolean {
-  return asked.mode === 'exclusive' && asked.limit === 1;
+function isMutex({ acquireEvent }: Hold): boolean {
+  return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
 }
 
-function explain(resource: string, { step, open }: LinearizationResult & { kind: 'illegal' }): Violation {
+function createViolation(
+  resource: string,
+  { step, pendingSteps }: LinearizationResult & { kind: 'illegal' },
+): Violation {
   const { hold, fromUs } = step;
   const { token } = hold.granted;
   const what = step.isGrant ? 'grant' : 'renewal';
   const fence = token === undefined ? '' : ` with fencing token ${token}`;
-  const others = open.filter((other) => other !== step).map((other) => other.hold);
+  const others = pendingSteps.filter((other) => other !== step).map((other) => other.hold);
   const beside =
     others.length === 0
       ? ''
-      : `, including the concurrent calls of ${[...new Set(others.map(({ asked }) => asked.client))].join(', ')}`;
+      : `, including the concurrent calls of ${[...new Set(others.map(({ acquireEvent }) => acquireEvent.client))].join(', ')}`;
   return {
     promise: 'linearizable',
     // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.
-    sinceUs: token === undefined ? hold.asked.at : 0,
+    sinceUs: token === undefined ? hold.acquireEvent.at : 0,
     atUs: fromUs,
     untilUs: fromUs,
     locks: [hold.name, ...others.map(({ name }) => name)],
     resource,
-    sentence: `The ${what} of ${resource} for ${hold.asked.client}${fence} at ${formatInstant(fromUs)} is impossible for a correct mutex, in any order of the earlier calls${beside}.`,
+    sentence: `The ${what} of ${resource} for ${hold.acquireEvent.client}${fence} at ${formatInstant(fromUs)} is impossible for a correct mutex, in any order of the earlier calls${beside}.`,
     reliesOn: assumptionsForLocks([hold, ...others]),
   };
 }

@@ -12,19 +12,19 @@ import type { Claim, Hold } from '../facts/claim.ts';
 /** An operation on the model: a grant or a renewed claim. It takes effect once, between its call and its return. */
 export interface Step extends Claim {
   /** The step's index in the mutex's history. */
-  readonly number: number;
+  readonly index: number;
   readonly hold: Hold;
   readonly isGrant: boolean;
 }
 
-/** The state of the model. `governing` is the step that owns the mutex, or undefined while the mutex is free. */
+/** The state of the model. `owningStep` is the step that owns the mutex, or undefined while the mutex is free. */
 export interface MutexState {
-  readonly governing: Step | undefined;
+  readonly owningStep: Step | undefined;
   readonly token: number;
 }
 
 /** The state before the first step. */
-export const FREE: MutexState = { governing: undefined, token: -1 };
+export const INITIAL_STATE: MutexState = { owningStep: undefined, token: -1 };
 
 /**
  * Converts the granted locks of one mutex into steps of the model, one for each grant or renewal. The steps are sorted
@@ -34,18 +34,20 @@ export function stepsOf(holds: readonly Hold[]): readonly Step[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim, index) => ({ ...claim, hold, isGrant: index === 0 })))
     .sort((a, b) => a.fromUs - b.fromUs)
-    .map((step, number) => ({ ...step, number }));
+    .map((step, index) => ({ ...step, index }));
 }
 
 /** Applies a step and returns the new state, or undefined if the model doesn't allow the step. */
-export function applyStep({ governing, token: last }: MutexState, step: Step): MutexState | undefined {
-  if (!step.isGrant) return governing?.hold === step.hold ? { governing: step, token: last } : undefined;
+export function applyStep({ owningStep, token: last }: MutexState, step: Step): MutexState | undefined {
+  if (!step.isGrant) return owningStep?.hold === step.hold ? { owningStep: step, token: last } : undefined;
   const token = step.hold.granted.token ?? last;
   const rises = token > last || step.hold.granted.token === undefined;
-  return governing === undefined && rises ? { governing: step, token } : undefined;
+  return owningStep === undefined && rises ? { owningStep: step, token } : undefined;
 }
 
 /** Returns the state with the mutex freed, or undefined if it is already free or still claimed at `nowUs`. */
-export function freeMutex({ governing, token }: MutexState, nowUs: number): MutexState | undefined {
-  return governing !== undefined && governing.untilUs <= nowUs ? { governing: undefined, token } : undefined;
+export function freeMutex({ owningStep, token }: MutexState, nowUs: number): MutexState | undefined {
+  return owningStep !== undefined && owningStep.untilUs <= nowUs
+    ? { owningStep: undefined, token }
+    : undefined;
 }

@@ -1,29 +1,32 @@
 /** Builds the marks for server, network and clock faults. */
 import type { LabEvent } from '../../history/event.ts';
-import { sentenceOf } from '../../story/sentence.ts';
+import { describeEvent } from '../../story/sentence.ts';
 import type { LaneIndex, Mark, MarkKind } from './mark.ts';
-import { type Pairing, spansBetween } from './span-between.ts';
+import { type SpanBoundaries, spansBetween } from './span-between.ts';
 
 /** Faults with a duration, and how they are drawn. */
-const FAULTS_WITH_DURATION: readonly (Pairing & { readonly kind: MarkKind; readonly label: string })[] = [
+const FAULTS_WITH_DURATION: readonly (SpanBoundaries & {
+  readonly kind: MarkKind;
+  readonly label: string;
+})[] = [
   {
     kind: 'down',
     label: 'down',
-    opens: (event) => (event.kind === 'crash' ? event.instance : undefined),
-    closes: (event) => (event.kind === 'back' || event.kind === 'failover' ? event.instance : undefined),
+    openingKey: (event) => (event.kind === 'crash' ? event.instance : undefined),
+    closingKey: (event) => (event.kind === 'back' || event.kind === 'failover' ? event.instance : undefined),
   },
   {
     kind: 'cut',
     label: 'cut',
-    opens: (event) => (event.kind === 'partition' ? `${event.client} ${event.instance}` : undefined),
-    closes: (event) => (event.kind === 'heal' ? `${event.client} ${event.instance}` : undefined),
+    openingKey: (event) => (event.kind === 'partition' ? `${event.client} ${event.instance}` : undefined),
+    closingKey: (event) => (event.kind === 'heal' ? `${event.client} ${event.instance}` : undefined),
   },
   {
     kind: 'delay',
     label: 'slow',
-    opens: (event) =>
+    openingKey: (event) =>
       event.kind === 'delay' && event.byUs > 0 ? `${event.client} ${event.instance}` : undefined,
-    closes: (event) =>
+    closingKey: (event) =>
       event.kind === 'heal' || (event.kind === 'delay' && event.byUs === 0)
         ? `${event.client} ${event.instance}`
         : undefined,
@@ -31,14 +34,14 @@ const FAULTS_WITH_DURATION: readonly (Pairing & { readonly kind: MarkKind; reado
   {
     kind: 'delay',
     label: 'replica lag',
-    opens: (event) => (event.kind === 'lag' && event.byUs > 0 ? event.instance : undefined),
-    closes: (event) => (event.kind === 'lag' ? event.instance : undefined),
+    openingKey: (event) => (event.kind === 'lag' && event.byUs > 0 ? event.instance : undefined),
+    closingKey: (event) => (event.kind === 'lag' ? event.instance : undefined),
   },
   {
     kind: 'cut',
     label: 'isolated',
-    opens: (event) => (event.kind === 'isolated' ? event.instance : undefined),
-    closes: (event) => (event.kind === 'rejoined' ? event.instance : undefined),
+    openingKey: (event) => (event.kind === 'isolated' ? event.instance : undefined),
+    closingKey: (event) => (event.kind === 'rejoined' ? event.instance : undefined),
   },
 ];
 
@@ -62,13 +65,13 @@ const INSTANT_FAULTS: ReadonlySet<LabEvent['kind']> = new Set([
 
 export function faultMarks(events: readonly LabEvent[], index: LaneIndex, endUs: number): readonly Mark[] {
   const lasting = FAULTS_WITH_DURATION.flatMap((pairing) =>
-    spansBetween(events, endUs, pairing).flatMap(({ opened, fromUs, untilUs }) =>
-      mark(opened, index, { kind: pairing.kind, fromUs, untilUs, label: pairing.label }),
+    spansBetween(events, endUs, pairing).flatMap(({ openingEvent, fromUs, untilUs }) =>
+      createFaultMark(openingEvent, index, { kind: pairing.kind, fromUs, untilUs, label: pairing.label }),
     ),
   );
   const slow = events.flatMap((event) =>
     event.kind === 'slow'
-      ? mark(event, index, {
+      ? createFaultMark(event, index, {
           kind: 'slow',
           fromUs: event.at,
           untilUs: Math.min(event.at + event.forUs, endUs),
@@ -78,19 +81,24 @@ export function faultMarks(events: readonly LabEvent[], index: LaneIndex, endUs:
   );
   const sudden = events.flatMap((event) =>
     INSTANT_FAULTS.has(event.kind)
-      ? mark(event, index, { kind: 'fault', fromUs: event.at, untilUs: event.at, label: event.kind })
+      ? createFaultMark(event, index, {
+          kind: 'fault',
+          fromUs: event.at,
+          untilUs: event.at,
+          label: event.kind,
+        })
       : [],
   );
   return [...lasting, ...slow, ...sudden];
 }
 
-function mark(
+function createFaultMark(
   event: LabEvent,
   index: LaneIndex,
   part: Pick<Mark, 'kind' | 'fromUs' | 'untilUs'> & { label: string },
 ): readonly Mark[] {
   const lane = laneOf(event, index);
-  return lane === undefined ? [] : [{ ...part, lane, client: -1, text: sentenceOf(event) }];
+  return lane === undefined ? [] : [{ ...part, lane, client: -1, text: describeEvent(event) }];
 }
 
 function laneOf(event: LabEvent, { client, instance, link }: LaneIndex): number | undefined {

@@ -6,7 +6,7 @@ import { capitalize, displayName } from '../../story/name.ts';
 import { clientOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 
-const ENDS: Readonly<Record<KeyLifetime['end'], string>> = {
+const END_DESCRIPTIONS: Readonly<Record<KeyLifetime['endReason'], string>> = {
   'key-released': 'is released',
   'key-expired': 'expires',
   'key-evicted': 'is evicted',
@@ -16,21 +16,21 @@ const ENDS: Readonly<Record<KeyLifetime['end'], string>> = {
   open: 'still exists',
 };
 
-export function keyMarks({ keys, endAt }: RunFacts, index: LaneIndex): readonly Mark[] {
-  return [...keys.values()].flat().flatMap((life) => {
+export function keyMarks({ keyLifetimes, endAtUs }: RunFacts, index: LaneIndex): readonly Mark[] {
+  return [...keyLifetimes.values()].flat().flatMap((life) => {
     const lane = index.instance.get(life.instance);
     if (lane === undefined) return [];
-    const untilUs = Math.min(life.untilUs, endAt);
+    const untilUs = Math.min(life.untilUs, endAtUs);
     const owner = clientOf(life.owner);
     const text = capitalize(
       `${displayName(owner)}'s key for ${displayName(life.key)} is set on ${displayName(life.instance)} at ` +
-        `${formatSeconds(life.fromUs)} and ${ENDS[life.end]} at ${formatSeconds(untilUs)}.`,
+        `${formatSeconds(life.fromUs)} and ${END_DESCRIPTIONS[life.endReason]} at ${formatSeconds(untilUs)}.`,
     );
     return [
       {
         kind: 'key',
         lane,
-        client: index.numberOf(owner),
+        client: index.clientIndexOf(owner),
         fromUs: life.fromUs,
         untilUs,
         text,

@@ -80,7 +80,7 @@ export interface Scene {
   readonly bands: readonly Band[];
   readonly untilUs: number;
   /** The number of marks that were dropped because the run has too many. */
-  readonly leftOut: number;
+  readonly omittedMarkCount: number;
 }
 
 /** Maps the ids of clients, servers and links to lane indices. */
@@ -90,7 +90,7 @@ export interface LaneIndex {
   /** Keyed by the client's id and the server's id, separated by a space. */
   readonly link: ReadonlyMap<string, number>;
   /** Returns the index of a client, which selects its colour. */
-  numberOf(client: string): number;
+  clientIndexOf(client: string): number;
 }
 
 /** Returns a band's headline, and how often the violation occurs if that is more than once. */

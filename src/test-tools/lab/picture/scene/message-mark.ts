@@ -17,14 +17,15 @@ export function messageMarks(events: readonly LabEvent[], index: LaneIndex): rea
     else if (event.kind === 'delivered' || event.kind === 'lost') {
       const sent = underway.get(event.message) ?? event;
       underway.delete(event.message);
-      marks.push(...mark(sent, event, index));
+      marks.push(...createMessageMarks(sent, event, index));
     }
   }
-  for (const sent of underway.values()) marks.push(...mark(sent, { ...sent, kind: 'lost' }, index));
+  for (const sent of underway.values())
+    marks.push(...createMessageMarks(sent, { ...sent, kind: 'lost' }, index));
   return marks;
 }
 
-function mark(sent: Message, arrival: Message, index: LaneIndex): readonly Mark[] {
+function createMessageMarks(sent: Message, arrival: Message, index: LaneIndex): readonly Mark[] {
   const lane = index.link.get(`${sent.client} ${sent.instance}`);
   if (lane === undefined) return [];
   const { client, instance, way } = sent;
@@ -33,5 +34,5 @@ function mark(sent: Message, arrival: Message, index: LaneIndex): readonly Mark[
   const fate = isLost ? 'lost' : `took ${formatDuration(arrival.at - sent.at)}`;
   const text = `${displayName(from)} → ${displayName(to)}, ${fate}: ${sent.text}`;
   const span = { fromUs: sent.at, untilUs: arrival.at };
-  return [{ kind: 'message', lane, client: index.numberOf(client), ...span, text, way, isLost }];
+  return [{ kind: 'message', lane, client: index.clientIndexOf(client), ...span, text, way, isLost }];
 }

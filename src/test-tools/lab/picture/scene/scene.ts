@@ -6,7 +6,7 @@ import { bySeverity } from '../../check/severity.ts';
 import type { History } from '../../history/history.ts';
 import { pictureEndUs } from '../../story/duration.ts';
 import { headlineOf } from '../../story/headline.ts';
-import { displayName, spellOutNames } from '../../story/name.ts';
+import { displayName, replaceIdsWithNames } from '../../story/name.ts';
 import { clientOf } from '../../story/sentence.ts';
 import { clientMarks } from './client-mark.ts';
 import { faultMarks } from './fault-mark.ts';
@@ -18,15 +18,15 @@ import { skewOf } from './skew.ts';
 /** The maximum number of marks in a picture. More would make it unreadable, and the browser slow. */
 const MAX_MARKS = 50_000;
 
-const OVERLAPS: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);
+const OVERLAP_GUARANTEES: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);
 
 export function buildScene(history: History, verdict: Verdict): Scene {
   const { header, events } = history;
   const untilUs = pictureEndUs(history, verdict);
-  const { lanes, index } = layLanes(history);
+  const { lanes, index } = buildLanes(history);
   const whole = readFacts(history);
   // Bars that never finish are drawn up to the right edge of the picture.
-  const facts = { ...whole, endAt: untilUs };
+  const facts = { ...whole, endAtUs: untilUs };
   const marks: Mark[] = [
     ...clientMarks(facts, index),
     ...keyMarks(facts, index),
@@ -41,11 +41,11 @@ export function buildScene(history: History, verdict: Verdict): Scene {
     marks: marks.slice(0, MAX_MARKS),
     bands: bandsOf(verdict, facts, index),
     untilUs,
-    leftOut: Math.max(0, marks.length - MAX_MARKS),
+    omittedMarkCount: Math.max(0, marks.length - MAX_MARKS),
   };
 }
 
-function layLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex } {
+function buildLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex } {
   const { header, events } = history;
   const lanes: Lane[] = [];
   const put = (lane: Omit<Lane, 'skew'>, node?: string): number =>
@@ -73,7 +73,7 @@ function layLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex 
       put({ kind: 'instance', name: displayName(name), client: -1 }, name),
     ]),
   );
-  return { lanes, index: { client, instance, link, numberOf: (name) => numbers.get(name) ?? -1 } };
+  return { lanes, index: { client, instance, link, clientIndexOf: (name) => numbers.get(name) ?? -1 } };
 }
 
 /** Returns the client-server pairs that appear in any event. Other links get no lane. */
@@ -92,7 +92,7 @@ function linksOf({ header, events }: History): readonly (readonly [string, strin
 function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): readonly Band[] {
   const bands = new Map<string, Band>();
   for (const violation of violations.toSorted(bySeverity)) {
-    const next = band(violation, index, facts);
+    const next = createBand(violation, index, facts);
     // If a violation has no resource, use its headline to distinguish it from others.
     const subject = violation.resource ?? next.headline;
     const key = JSON.stringify([next.promise, next.verdict, next.lanes.toSorted(), subject]);
@@ -106,7 +106,11 @@ function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): re
   return [...bands.values()];
 }
 
-function band(violation: CheckedViolation, index: LaneIndex, { events, endAt: endUs }: RunFacts): Band {
+function createBand(
+  violation: CheckedViolation,
+  index: LaneIndex,
+  { events, endAtUs: endUs }: RunFacts,
+): Band {
   const clients = new Set(violation.locks.map(clientOf));
   const fromUs = Math.min(violation.atUs, endUs);
   return {
@@ -116,8 +120,8 @@ function band(violation: CheckedViolation, index: LaneIndex, { events, endAt: en
     promise: violation.promise,
     headline: headlineOf(violation, events),
     repeats: [],
-    isOverlap: OVERLAPS.has(violation.promise),
+    isOverlap: OVERLAP_GUARANTEES.has(violation.promise),
     verdict: violation.verdict,
-    broken: violation.broken.map((breach) => spellOutNames(breach.sentence)),
+    broken: violation.broken.map((breach) => replaceIdsWithNames(breach.sentence)),
   };
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../../src/base/bytes.ts';
 import { MIN_STREAM_ID, streamId } from '../../../../../src/base/structs/stream-id.ts';
 import { ConsumerGroup } from '../../../../../src/embedded/keyspace/value/stream/group.ts';
-import { NameList } from '../../../../../src/embedded/keyspace/value/stream/name-list.ts';
+import { SortedNameList } from '../../../../../src/embedded/keyspace/value/stream/name-list.ts';
 
 const anyStep = fc.record({
   kind: fc.constantFrom('deliver', 'acknowledge', 'assign', 'leave'),
@@ -56,12 +56,12 @@ describe('ConsumerGroup', () => {
   });
 });
 
-describe('NameList', () => {
+describe('SortedNameList', () => {
   it('keeps unique names sorted in byte order', () => {
     const name = fc.string({ unit: 'binary-ascii', maxLength: 2 });
     fc.assert(
       fc.property(fc.uniqueArray(name), fc.array(name), (names, removed) => {
-        const list = new NameList<{ readonly name: ReturnType<typeof bytes> }>();
+        const list = new SortedNameList<{ readonly name: ReturnType<typeof bytes> }>();
         for (const each of names) list.add({ name: bytes(each) });
         for (const each of removed)
           expect(list.remove(bytes(each)) !== undefined).toBe(names.includes(each) && !left(each));

@@ -4,7 +4,7 @@ import { bytes } from '../../../../../src/base/bytes.ts';
 import { streamId } from '../../../../../src/base/structs/stream-id.ts';
 import {
   formatStreamId,
-  parseOpenStreamId,
+  parseAutoSequenceId,
   parseStreamId,
 } from '../../../../../src/embedded/keyspace/value/stream/id.ts';
 
@@ -50,7 +50,7 @@ describe('parsing and formatting stream IDs', () => {
   ])(
     'returns the milliseconds of %j if it is a valid ID of the form <ms>-*, and undefined otherwise',
     (text, expected) => {
-      expect(parseOpenStreamId(bytes(text))).toEqual(expected);
+      expect(parseAutoSequenceId(bytes(text))).toEqual(expected);
     },
   );
 });

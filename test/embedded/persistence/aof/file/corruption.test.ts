@@ -9,7 +9,7 @@ import type { Effect } from '../../../../../src/embedded/core/command/effect.ts'
 import { type CommandGroup, readAofFile } from '../../../../../src/embedded/persistence/aof/file/aof-file.ts';
 import { Batch, CHECKSUM_LINE_LENGTH } from '../../../../../src/embedded/persistence/aof/file/batch.ts';
 import { CommandReader } from '../../../../../src/embedded/persistence/aof/file/command-reader.ts';
-import { runNow } from '../../../../../src/embedded/persistence/disk/operation.ts';
+import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/operation.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'tidelock-damage-'));
 const path = join(dir, 'log.aof');
@@ -58,7 +58,7 @@ function keptByRedis(content: Buffer): Buffer {
     if (found === 'note') continue;
     const [name] = reader.argv;
     isOpen = name === 'MULTI' || (isOpen && name !== 'EXEC');
-    if (!isOpen) kept = reader.at;
+    if (!isOpen) kept = reader.offset;
   }
   return content.subarray(0, kept);
 }
@@ -70,7 +70,7 @@ async function read(content: Buffer): Promise<{ found: string[]; state: string; 
     const words = group.filter(([name]) => name !== ('SELECT' as ByteString));
     if (words.length > 0) found.push(JSON.stringify(words));
   };
-  const { state, intactBytes } = runNow(readAofFile(path, visit));
+  const { state, intactBytes } = runProcedureSync(readAofFile(path, visit));
   return { found, state, intactBytes };
 }
 
