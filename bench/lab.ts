@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 
 const FLAGS = ['--max-semi-space-size=64'];
 
-for (const part of ['acquisition', 'simulated-time', 'judge']) {
+for (const part of ['acquisition', 'simulated-time', 'history-check']) {
   const { status } = spawnSync(process.execPath, [...FLAGS, ...process.execArgv, `bench/lab/${part}.ts`], {
     stdio: 'inherit',
   });

@@ -1,5 +1,5 @@
 /**
- * Builds the package for Node: CommonJS files that are loaded on first use (see first-use.ts), and two small files for
+ * Builds the package for Node: CommonJS files that are loaded on first use (see lazy-imports.ts), and two small files for
  * each entry point, one for `import` and one for `require`. esbuild splits the sources into ES module chunks, and then
  * converts each chunk to CommonJS.
  */
@@ -12,9 +12,9 @@ import { publishedName } from '../src/locks/redlock/core/script-name.ts';
 import { CALLED, code, ENTRIES, HOOK_FILES, JEST_FILES, PROGRAMS } from '../tsup.config.ts';
 import { bindBuiltIns, LAZY_PREFIX, rewriteImportsToLoader, wrapInFunction } from './chunk.ts';
 import { patchedFengari } from './fengari.ts';
-import { type Chunk, OutputFiles } from './files.ts';
-import { LAZY_PACKAGES, LAZY_PARTS } from './first-use.ts';
+import { LAZY_PACKAGES, LAZY_PARTS } from './lazy-imports.ts';
 import { luaAsText, readLuaWithIncludes } from './lua-text.ts';
+import { type Chunk, OutputFiles } from './output-files.ts';
 import { chunkRenamer, markSources, SOURCE_MARKER } from './source-names.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -25,9 +25,9 @@ const OUT_DIRECTORY = CUSTOM_OUT_DIRECTORY ?? join(ROOT, 'dist');
 /** Size budget for engine.cjs, which every process that uses an engine has to load in full. */
 const MAX_ENGINE_BYTES = 200_000;
 
-/** Marks the imports listed in first-use.ts as lazy, and creates an esbuild entry point for each part. */
+/** Marks the imports listed in lazy-imports.ts as lazy, and creates an esbuild entry point for each part. */
 const lazyImportsPlugin: Plugin = {
-  name: 'first-use',
+  name: 'lazy-imports',
   setup({ onResolve, onLoad, onEnd }) {
     const parts = Object.entries(LAZY_PARTS).flatMap(([part, modules]) =>
       Object.entries(modules).flatMap(([path, importers]) =>
@@ -37,7 +37,7 @@ const lazyImportsPlugin: Plugin = {
     const missed = new Set(parts);
     onEnd(() => {
       for (const { path, importer } of missed)
-        throw new Error(`first-use.ts: ${importer} does not import ${relative(SRC, path)}`);
+        throw new Error(`lazy-imports.ts: ${importer} does not import ${relative(SRC, path)}`);
     });
     onResolve({ filter: /^\.{1,2}\// }, ({ path, resolveDir, importer, kind }) => {
       const target = join(resolveDir, path);
@@ -125,7 +125,7 @@ function writeChunks(): void {
     const codeBytes = text.replace(SOURCE_MARKER, '').length;
     if (file === 'engine' && codeBytes > MAX_ENGINE_BYTES)
       throw new Error(
-        `engine.cjs is too large (${codeBytes} bytes). In first-use.ts, defer the modules that SET doesn't need`,
+        `engine.cjs is too large (${codeBytes} bytes). In lazy-imports.ts, defer the modules that SET doesn't need`,
       );
     writeFileSync(join(OUT_DIRECTORY, `part/${file}.cjs`), `"use strict";${bindBuiltIns(text)}${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);

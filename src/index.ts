@@ -18,7 +18,7 @@ export { DirectoryInUse, FolderInUse } from './embedded/persistence/disk/directo
 export type { LoadReport } from './embedded/persistence/load/dataset-loader.ts';
 export type { DroppedData } from './embedded/persistence/load/dropped-data.ts';
 export type { LoadOptions } from './embedded/persistence/load/load.ts';
-export type { TargetName } from './embedded/portable/target/row.ts';
+export type { TargetName } from './embedded/portable/target/target-types.ts';
 export { RdbFileError } from './embedded/rdb/file/rdb-file-error.ts';
 export type { BranchHits } from './embedded/scripting/coverage/branch.ts';
 export type {

@@ -72,6 +72,13 @@ export {
 } from './test-tools/lab/search/explore.ts';
 export { planArbitrary, planner } from './test-tools/lab/search/plan-arbitrary.ts';
 export {
+  type CompleteReplay,
+  type Replay,
+  readToken,
+  TokenError,
+  writeToken,
+} from './test-tools/lab/search/replay-token.ts';
+export {
   type Finding,
   type Progress,
   repeat,
@@ -81,13 +88,6 @@ export {
 } from './test-tools/lab/search/search.ts';
 export { shrink } from './test-tools/lab/search/shrink.ts';
 export { type SearchSpace, SPACE, type SpaceChanges } from './test-tools/lab/search/space.ts';
-export {
-  type CompleteReplay,
-  type Replay,
-  readToken,
-  TokenError,
-  writeToken,
-} from './test-tools/lab/search/token.ts';
 export { type StoryLine, tellStory } from './test-tools/lab/story/story.ts';
 export { writeTimeline } from './test-tools/lab/story/text-timeline.ts';
 export {

@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { median } from '../part/table.ts';
 import { ALL_CONTENDERS, type Contender } from './contender.ts';
-import { type ConnectedLibrary, connectLibrary, startServers } from './stage.ts';
+import { type ConnectedLibrary, connectLibrary, startServers } from './setup.ts';
 
 const THIS_FILE = fileURLToPath(import.meta.url);
 const WORKERS = 16;

@@ -6,7 +6,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ALL_CONTENDERS, type Contender } from './contender.ts';
-import { type ConnectedLibrary, connectLibrary, startServers } from './stage.ts';
+import { type ConnectedLibrary, connectLibrary, startServers } from './setup.ts';
 
 const CYCLES = 10_000;
 /** The time limit for a library that takes seconds per acquisition. */

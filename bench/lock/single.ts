@@ -17,7 +17,7 @@ import {
   RAW_BASELINE_NAME,
   SCRIPT_BASELINE_NAME,
   startServers,
-} from './stage.ts';
+} from './setup.ts';
 
 const WORKLOADS = {
   alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000 },

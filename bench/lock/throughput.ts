@@ -6,8 +6,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { median, printTable, type Row } from '../part/table.ts';
 import { ALL_CONTENDERS, TIDELOCK_CONTENDER } from './contender.ts';
-import type { Measurement, Workload } from './player-main.ts';
-import { RAW_BASELINE_NAME, startServers } from './stage.ts';
+import { RAW_BASELINE_NAME, startServers } from './setup.ts';
+import type { Measurement, Workload } from './throughput-main.ts';
 
 const WARM_ROUNDS = 3;
 const ROUNDS = 7;
@@ -16,7 +16,7 @@ const servers = await startServers(5);
 const ports = servers.map(({ port }) => String(port));
 
 async function startWorker(name: string): Promise<ChildProcess> {
-  const player = fork(new URL('player-main.ts', import.meta.url), [name, ...ports]);
+  const player = fork(new URL('throughput-main.ts', import.meta.url), [name, ...ports]);
   await once(player, 'message');
   return player;
 }

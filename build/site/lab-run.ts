@@ -7,8 +7,8 @@ import { judge } from '../../src/test-tools/lab/check/check-run.ts';
 import { LEFT_GUTTER, RIGHT_PADDING, WIDTH } from '../../src/test-tools/lab/picture/layout.ts';
 import { buildScene } from '../../src/test-tools/lab/picture/scene/scene.ts';
 import { renderSvg } from '../../src/test-tools/lab/picture/svg.ts';
+import { readToken } from '../../src/test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../src/test-tools/lab/search/search.ts';
-import { readToken } from '../../src/test-tools/lab/search/token.ts';
 import { tellStory } from '../../src/test-tools/lab/story/story.ts';
 
 export const LAB_RUN_PAGE = 'docs/picture/run.md';

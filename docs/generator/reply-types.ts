@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { commandTable } from '../../src/embedded/commands/table.ts';
-import { parseReplyNotation, type ReplyShape } from '../../src/embedded/core/command/reply-form.ts';
+import { parseReplyNotation, type ReplyShape } from '../../src/embedded/core/command/reply-shape.ts';
 
 const FILE = fileURLToPath(new URL('../../src/embedded/engine/reply-type.ts', import.meta.url));
 

@@ -1,7 +1,7 @@
 /** Tests how the build assigns the package's chunks to files. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Chunk, OutputFiles } from '../../build/files.ts';
+import { type Chunk, OutputFiles } from '../../build/output-files.ts';
 
 const chunk = (imports: readonly string[] = [], bytes = 100): Chunk => ({
   text: '.'.repeat(bytes),

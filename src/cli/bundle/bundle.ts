@@ -8,8 +8,12 @@ import { isGenerated } from '../../script-tools/project/embedded/read-source-fil
 import { ScriptCompiler } from '../../script-tools/script-module/compile.ts';
 import { DeclarationFiles, isEsmDirectory } from '../../script-tools/script-module/declaration-file.ts';
 import { type NamedModule, nameFunctions } from '../../script-tools/script-module/function-names.ts';
+import {
+  digestIn,
+  generateModule,
+  type ModuleKind,
+} from '../../script-tools/script-module/generate-module.ts';
 import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
-import { digestIn, generateModule, type ModuleKind } from '../../script-tools/script-module/module-text.ts';
 import { fail } from '../terminal/output.ts';
 import { listInputs, readScripts, type Scripts } from './read-scripts.ts';
 import { watch } from './watch.ts';

@@ -10,7 +10,7 @@ import {
   isAofFile,
   loadAof,
 } from '../../embedded/persistence/aof/load-aof.ts';
-import { runProcedureAsync } from '../../embedded/persistence/disk/operation.ts';
+import { runProcedureAsync } from '../../embedded/persistence/disk/disk-operation.ts';
 import type { LoadReport } from '../../embedded/persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../embedded/persistence/load/dropped-data.ts';
 import type { ReadOptions } from '../../embedded/persistence/load/rdb-input.ts';

@@ -4,9 +4,9 @@
 import type { Command } from '../../embedded/core/command/command.ts';
 import { readSyntax } from '../../embedded/core/command/syntax.ts';
 import { isAllowedInScripts, scriptCommands } from '../../script-tools/lint/editor/command.ts';
+import { formatUnionType } from '../../script-tools/lint/value/format-type.ts';
 import { possibleRepliesOf } from '../../script-tools/lint/value/reply.ts';
 import { isOptional } from '../../script-tools/lint/value/syntax-match.ts';
-import { formatUnionType } from '../../script-tools/lint/value/type-text.ts';
 import { TOKEN_BY_KEYWORD } from '../../vm/code/token.ts';
 
 const ARGUMENT_TYPE = 'string|number';

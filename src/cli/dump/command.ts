@@ -4,7 +4,7 @@ import { resolveDataPath } from '../data/data-path.ts';
 import { createLoadingBar } from '../data/loading-bar.ts';
 import { checkPath } from './check.ts';
 import { type Contents, readContents } from './contents.ts';
-import { formatContents, formatSummary } from './contents-text.ts';
+import { formatContents, formatSummary } from './format-contents.ts';
 
 interface DumpOptions {
   readonly json?: boolean;

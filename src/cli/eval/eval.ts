@@ -8,7 +8,7 @@ import { Engine } from '../../embedded/engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../embedded/engine/plain-reply.ts';
 import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { formatReply, toResp2Reply } from '../../embedded/wire/reply-text.ts';
+import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';
 import { readScript } from '../../script-tools/project/file/read-script.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerOption, type ServerUrl } from '../data/server-url.ts';

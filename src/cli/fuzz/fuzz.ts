@@ -6,7 +6,7 @@ import { Presets, SingleBar } from 'cli-progress';
 import { retryWhileBusy } from '../../base/busy-file.ts';
 import { toText } from '../../base/bytes.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
-import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
+import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
 import type { Origin } from '../../embedded/scripting/include/expanded-script.ts';
 import { type FailingCase, Fuzzer, isWarning, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
 import { isIgnored, toFinding } from '../../script-tools/fuzzer/locate.ts';

@@ -4,7 +4,7 @@ import { CHECKERS } from '../../test-tools/lab/check/check-run.ts';
 import { LINEARIZABILITY_DESCRIPTION } from '../../test-tools/lab/check/linear/linearizable.ts';
 import { TOPOLOGIES } from '../../test-tools/lab/instance/deployment.ts';
 import { CLIENT_BEHAVIOURS } from '../../test-tools/lab/run/plan.ts';
-import { FAULT_KINDS } from '../../test-tools/lab/search/plan-text.ts';
+import { FAULT_KINDS } from '../../test-tools/lab/search/plan-schema.ts';
 import { formatInstallHint, installedVersion } from './installed-library.ts';
 import { ASSUMPTIONS_BY_FLAG } from './option.ts';
 

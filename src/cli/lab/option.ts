@@ -4,7 +4,7 @@ import { LIBRARIES, libraryOf } from '../../test-tools/lab/adapter/library.ts';
 import type { AssumptionName } from '../../test-tools/lab/check/guarantee/violation.ts';
 import { TOPOLOGIES, type Topology } from '../../test-tools/lab/instance/deployment.ts';
 import { CLIENT_BEHAVIOURS, type ClientBehaviour, type FaultKind } from '../../test-tools/lab/run/plan.ts';
-import { FAULT_KINDS } from '../../test-tools/lab/search/plan-text.ts';
+import { FAULT_KINDS } from '../../test-tools/lab/search/plan-schema.ts';
 import { SPACE, type SpaceChanges } from '../../test-tools/lab/search/space.ts';
 
 /** Options that `run` and `compare` have in common. */

@@ -1,13 +1,13 @@
 /** `tidelock lab replay`: reproduces a run from its replay token, and prints its events. */
 import { LIBRARIES } from '../../test-tools/lab/adapter/library.ts';
 import { judge } from '../../test-tools/lab/check/check-run.ts';
+import { formatInstant } from '../../test-tools/lab/history/format-time.ts';
 import { writeHistory } from '../../test-tools/lab/history/history.ts';
-import { formatInstant } from '../../test-tools/lab/history/instant.ts';
 import { renderPage } from '../../test-tools/lab/picture/page.ts';
 import { buildScene } from '../../test-tools/lab/picture/scene/scene.ts';
 import { renderSvg } from '../../test-tools/lab/picture/svg.ts';
+import { readToken } from '../../test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../test-tools/lab/search/search.ts';
-import { readToken } from '../../test-tools/lab/search/token.ts';
 import { tellStory } from '../../test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../test-tools/lab/story/text-timeline.ts';
 import { openLibrary } from './installed-library.ts';

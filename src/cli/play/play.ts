@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { isLink } from '../../script-tools/playground/page/address.ts';
+import { isLink } from '../../script-tools/playground/page/link.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';
 import { readNamedScript } from '../../script-tools/project/project.ts';

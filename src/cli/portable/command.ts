@@ -1,7 +1,7 @@
 /** The `portable` subcommand and its options. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { Target } from '../../embedded/portable/target/row.ts';
 import { findTarget, TARGET_NAMES, unknownTargetMessage } from '../../embedded/portable/target/target.ts';
+import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { checkPortability } from './portable.ts';
 import { FORMATS } from './report.ts';

@@ -8,8 +8,13 @@ import { type ByteString, fromText } from '../../base/bytes.ts';
 import { suggestFix } from '../../embedded/portable/explanation.ts';
 import { type Prediction, predictResponse, worstOf } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript, RecordedUse } from '../../embedded/portable/record/usage-recorder.ts';
-import type { AddedFeature, PortabilityRule, Target, Verdict } from '../../embedded/portable/target/row.ts';
 import { addedFeatureRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
+import type {
+  AddedFeature,
+  PortabilityRule,
+  Target,
+  Verdict,
+} from '../../embedded/portable/target/target-types.ts';
 import { createScriptLinter, type ScriptLinter } from '../../script-tools/lint/lint.ts';
 import { blankCommentsAndStrings } from '../../script-tools/lint/syntax/code-only.ts';
 import { findCommandColumns } from './command-location.ts';

@@ -6,10 +6,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import type { PORTABLE_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
+import type { PORTABLE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
 import { worstOf } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';
-import type { Target } from '../../embedded/portable/target/row.ts';
+import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';

@@ -2,7 +2,7 @@
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { describeRuleProblem, RULES } from '../../embedded/portable/explanation.ts';
 import type { Prediction } from '../../embedded/portable/predict-response.ts';
-import type { Evidence, Target, Verdict } from '../../embedded/portable/target/row.ts';
+import type { Evidence, Target, Verdict } from '../../embedded/portable/target/target-types.ts';
 import { type Annotation, formatAnnotation } from '../lint/github.ts';
 import { formatSarif, type SarifDiagnostic } from '../lint/sarif.ts';
 import type { Finding, ScriptResult } from './finding.ts';

@@ -5,10 +5,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ByteString, fromText } from '../../base/bytes.ts';
-import { OriginalDataRestorer } from '../../embedded/engine/debug/original-data.ts';
+import { OriginalDataRestorer } from '../../embedded/engine/debug/original-data-restorer.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import { createProfilingRunner } from '../../embedded/engine/script/profiled-scripts.ts';
-import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/watched-scripts.ts';
+import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
+import { createProfilingRunner } from '../../embedded/engine/script/profiling-runner.ts';
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { type ScriptProfile, ScriptProfiler } from '../../embedded/scripting/profile/script-profiler.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
 import { quoteForShell } from '../../test-tools/race/environment.ts';
 import { explore } from '../../test-tools/race/explore.ts';
-import { ModuleLoader } from '../../test-tools/race/load/fresh-module.ts';
+import { ModuleLoader } from '../../test-tools/race/load/module-loader.ts';
 import type { ExploreOptions } from '../../test-tools/race/option.ts';
 import { RaceFound } from '../../test-tools/race/report/race-found.ts';
 import { fail } from '../terminal/output.ts';

@@ -5,10 +5,10 @@
  */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { quoteArgument } from '../../base/split-arguments.ts';
-import { formatUsers } from '../../embedded/core/acl/user-list.ts';
+import { formatUsers } from '../../embedded/core/acl/acl-file.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { Config } from '../../embedded/core/parameter/config.ts';
-import { findSetting } from '../../embedded/core/parameter/other-server.ts';
+import { findSetting } from '../../embedded/core/parameter/other-server-settings.ts';
 import {
   findParameter,
   formatParameter,

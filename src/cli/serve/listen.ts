@@ -1,7 +1,11 @@
 /** Opens the listeners of `tidelock serve`: the TCP port, the TLS port and the Unix socket. */
 
 import { describeSystemError } from '../../base/system-error.ts';
-import { CANNOT_LISTEN, type RebindPort, TLS_UPDATE_FAILED } from '../../embedded/core/port/listening.ts';
+import {
+  CANNOT_LISTEN,
+  type RebindPort,
+  TLS_UPDATE_FAILED,
+} from '../../embedded/core/port/port-rebinders.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { type Setting, settingText } from './setting.ts';

@@ -5,7 +5,7 @@
 import { type ByteString, EMPTY, fromText, toLower } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
-import { findSetting, settingNames } from '../../embedded/core/parameter/other-server.ts';
+import { findSetting, settingNames } from '../../embedded/core/parameter/other-server-settings.ts';
 import { COMMAND_LINE_LOCATION, type Directive } from './config-file.ts';
 import { adviceForUnsupported, isDirectiveName } from './setting.ts';
 

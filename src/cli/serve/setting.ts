@@ -7,7 +7,7 @@ import { nearestName } from '../../base/option-name.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { Config } from '../../embedded/core/parameter/config.ts';
-import { findSetting, settingNames } from '../../embedded/core/parameter/other-server.ts';
+import { findSetting, settingNames } from '../../embedded/core/parameter/other-server-settings.ts';
 import {
   applyParameter,
   isIgnored,

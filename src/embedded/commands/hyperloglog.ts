@@ -15,8 +15,8 @@ import {
 } from '../keyspace/value/string.ts';
 import { StringBuffer } from '../keyspace/value/string-buffer.ts';
 import { pfdebug, pfselftest } from './hyperloglog/debug.ts';
+import { hashToRegisterAndValue, REGISTER_COUNT } from './hyperloglog/element-hash.ts';
 import { estimate } from './hyperloglog/estimate.ts';
-import { hashToRegisterAndValue, REGISTER_COUNT } from './hyperloglog/pattern.ts';
 import {
   cachedCardinality,
   DENSE_BYTES,

@@ -5,7 +5,7 @@
 
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { WRONG_TYPE } from '../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/allocation-meter.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../core/command/command.ts';
 import { type KeySpec, keyAt, keysUnknown } from '../core/command/key-spec.ts';

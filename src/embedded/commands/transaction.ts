@@ -4,12 +4,12 @@
  */
 import { EXEC_ABORT, wrongArity } from '../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, NULL_ARRAY, OK, type Reply } from '../../base/reply.ts';
-import { checkAcl } from '../core/client/denial.ts';
+import { checkAcl } from '../core/client/acl-check.ts';
 import { GUARD_FLAGS, type QueuedCommand, type Session } from '../core/client/session.ts';
 import type { Command, CommandSpec } from '../core/command/command.ts';
 import { keyRange } from '../core/command/key-spec.ts';
 import { Block, type Outcome, UnfinishedCommand } from '../core/command/outcome.ts';
-import { ReplyHeapGuard } from '../core/memory/reply-room.ts';
+import { ReplyHeapGuard } from '../core/memory/reply-heap-guard.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 

@@ -3,7 +3,7 @@
  * individually.
  */
 import { type ServerVersion, serverVersion } from '../../base/version.ts';
-import { type AddedOptions, buildAddedOptionFlags } from './addition.ts';
+import { type AddedOptions, buildAddedOptionFlags } from './added-options.ts';
 import { type Differences, differencesOf } from './difference.ts';
 import { isReleaseInRange, type Release, releaseOf } from './release.ts';
 

@@ -13,4 +13,4 @@ export { Snapshots } from '../persistence/snapshots.ts';
 export { ReplicationNode } from '../replication/replication-node.ts';
 export { listenHttp } from '../upstash/http-server.ts';
 export { atExit } from './at-exit.ts';
-export { scriptRunner } from './script/watched-scripts.ts';
+export { scriptRunner } from './script/instrumented-runner.ts';

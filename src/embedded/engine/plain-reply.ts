@@ -5,7 +5,7 @@
 
 import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../../base/bytes.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/allocation-meter.ts';
 import { ErrorReply, isArrayReply, type MapReply, OK, type Reply } from '../../base/reply.ts';
 import { type Peer, SILENT_PEER } from '../core/client/session.ts';
 import { CommandError } from './command-error.ts';

@@ -2,7 +2,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import type { ExpiryHeap } from '../../base/structs/expiry-heap.ts';
 import type { KeyTable } from '../../base/structs/key-table.ts';
-import type { AccessClock, KeyAccessStamps } from './usage/key-access.ts';
+import type { AccessClock, KeyAccessStamps } from './usage/key-access-stamps.ts';
 import type { Value } from './value/value.ts';
 
 /**
@@ -51,7 +51,7 @@ export interface NewKeys {
   /** Expire times as Unix time in ms, or undefined for keys without a TTL. */
   readonly expiriesMs: readonly (number | undefined)[];
   /**
-   * The LRU/LFU data of each key (see usage/key-access.ts). A key whose entry is undefined is treated as just accessed.
+   * The LRU/LFU data of each key (see usage/key-access-stamps.ts). A key whose entry is undefined is treated as just accessed.
    */
   readonly marks: readonly (number | undefined)[];
 }

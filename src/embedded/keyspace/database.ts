@@ -14,7 +14,7 @@ import type { PrefetchedSlots } from '../../base/structs/hash-table/prefetch.ts'
 import { KeyTable } from '../../base/structs/key-table.ts';
 import type { DatabaseContents, DatabaseHost, NewKeys } from './database-host.ts';
 import { type KeyVisitor, KeyWalk, type WalkedKey } from './key-walk.ts';
-import { KeyAccessStamps } from './usage/key-access.ts';
+import { KeyAccessStamps } from './usage/key-access-stamps.ts';
 import { type DataSize, KeySizes } from './usage/key-sizes.ts';
 import type { Memory } from './usage/memory.ts';
 import { cloneValue, elementCount, estimateFreedBytes, isStream, typeOf, type Value } from './value/value.ts';
@@ -210,7 +210,7 @@ export class Database {
     return this.#expiry.remove(slot);
   }
 
-  /** Returns a key's LRU/LFU mark (see usage/key-access.ts), or undefined if the key doesn't exist. */
+  /** Returns a key's LRU/LFU mark (see usage/key-access-stamps.ts), or undefined if the key doesn't exist. */
   accessMarkOf(key: ByteString): number | undefined {
     const slot = this.#slotOf(key);
     return slot < 0 ? undefined : this.#access.markOf(slot);

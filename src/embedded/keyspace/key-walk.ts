@@ -14,7 +14,7 @@ export interface WalkedKey {
   readonly value: Value;
   /** The expire time as Unix time in ms, if the key has a TTL. */
   readonly expiresAtMs: number | undefined;
-  /** The key's LRU/LFU mark (see usage/key-access.ts). */
+  /** The key's LRU/LFU mark (see usage/key-access-stamps.ts). */
   readonly mark: number;
 }
 

@@ -10,9 +10,9 @@ import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
 import { Connection } from './connection.ts';
+import { OrderedWriteQueue } from './ordered-write-queue.ts';
 import { connectionRefusedError, type RefusedAddress } from './refused-connection.ts';
 import { type Runnable, TurnQueue } from './turn-queue.ts';
-import { OrderedWriteQueue } from './write-order.ts';
 
 const queuesByCore: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: OrderedWriteQueue }> =
   new WeakMap();

@@ -6,8 +6,8 @@ import { retainPackageFiles } from '../../base/package-files.ts';
 import { RealWorld, type Timer } from '../../base/world.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
-import { CANNOT_LISTEN, type PortName, type RebindPort } from '../core/port/listening.ts';
-import { ConnectionAcceptor } from './acceptor.ts';
+import { CANNOT_LISTEN, type PortName, type RebindPort } from '../core/port/port-rebinders.ts';
+import { ConnectionAcceptor } from './connection-acceptor.ts';
 import { closeServer, type ListenerOptions, listenAt, TcpListener } from './listener.ts';
 
 /** Options for {@link Engine.listen}. */

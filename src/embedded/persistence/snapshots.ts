@@ -38,7 +38,7 @@ import {
 import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
 import { deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
-import { LoadProgressLogger } from './load/load-progress.ts';
+import { LoadProgressLogger } from './load/load-progress-logger.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeEviction } from './lock/owned-disk.ts';

@@ -1,7 +1,7 @@
 /** The description and the suggested fix for each portability rule. */
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { hashTagOf } from '../../base/cluster/hash-slot.ts';
-import type { PortabilityRule } from './target/row.ts';
+import type { PortabilityRule } from './target/target-types.ts';
 
 interface Advice {
   readonly problem: string;

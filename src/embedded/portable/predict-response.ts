@@ -1,7 +1,7 @@
 /** Decides how a target would respond to a script call or to one of its commands. */
 import { type ByteString, toText } from '../../base/bytes.ts';
-import type { Evidence, PortabilityRule, Target, TargetBehaviour, Verdict } from './target/row.ts';
 import { allowsAllKeys, commandRestriction, flagRestriction } from './target/target.ts';
+import type { Evidence, PortabilityRule, Target, TargetBehaviour, Verdict } from './target/target-types.ts';
 import type { TriggeredRule } from './triggered-rules.ts';
 
 export interface Prediction {

@@ -5,7 +5,7 @@ import { slotOfPattern } from '../../base/cluster/pattern-slot.ts';
 import type { Command } from '../core/command/command.ts';
 import { keyPositions } from '../core/command/key-spec.ts';
 import { resolveSubcommand } from '../core/command/request.ts';
-import type { PortabilityRule } from './target/row.ts';
+import type { PortabilityRule } from './target/target-types.ts';
 
 /** How a script was called. */
 export interface ScriptCall {

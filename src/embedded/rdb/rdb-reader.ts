@@ -6,7 +6,7 @@
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
-import { NeedMoreBytes, RdbCorruptionError } from './rdb-damage.ts';
+import { NeedMoreBytes, RdbCorruptionError } from './rdb-corruption-error.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 /**

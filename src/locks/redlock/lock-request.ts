@@ -3,8 +3,8 @@ import { slotOf } from '../../client/hash-slot.ts';
 import { keysOf, type ResourceKeys } from './core/key.ts';
 import { writerWaitingRequest } from './core/request.ts';
 import { FairKind } from './kind/fair.ts';
-import { MultiResourceKind } from './kind/gather.ts';
 import { ExclusiveKind, type LockKind, SharedKind } from './kind/lock-kind.ts';
+import { MultiResourceKind } from './kind/multi-resource.ts';
 import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
 import { PermitKind, slotsOf } from './kind/semaphore.ts';
 import {

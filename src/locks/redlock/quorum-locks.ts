@@ -24,7 +24,7 @@ import { RoundRunner } from './quorum/round-runner.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
-import { inboxOf, parseHandOver } from './wait/queue-place.ts';
+import { inboxOf, parseHandOver } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 

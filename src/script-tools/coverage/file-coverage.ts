@@ -2,7 +2,7 @@
 
 import type { BranchHits } from '../../embedded/scripting/coverage/branch.ts';
 import type { FunctionHits, ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
-import type { LineMap } from '../../embedded/scripting/include/source-text.ts';
+import type { LineMap } from '../../embedded/scripting/include/locate-source.ts';
 
 export class FileCoverage {
   /** The file's path relative to the project directory, with forward slashes. */

@@ -1,10 +1,10 @@
 /** Matches the scripts that ran to a project's files, and adds the scripts that never ran with no hits. */
 
+import { createEmptyCoverage } from '../../embedded/scripting/coverage/empty-coverage.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
-import { createEmptyCoverage } from '../../embedded/scripting/coverage/unrun-script.ts';
-import type { LineMap } from '../../embedded/scripting/include/source-text.ts';
+import type { LineMap } from '../../embedded/scripting/include/locate-source.ts';
 import { placeholderCode } from '../lint/syntax/placeholder.ts';
-import { assemble } from '../project/embedded/assembled.ts';
+import { assemble } from '../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
 import type { Fragment } from '../project/embedded/text.ts';
 import type { LuaFile, Project } from '../project/project.ts';

@@ -4,7 +4,7 @@ import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { hasShebang, isLibrary } from '../../embedded/scripting/shebang.ts';
 import { findCallbacks } from './analysis/callback.ts';
 import { CallFollower } from './analysis/follow-calls.ts';
-import { PortabilityCheck } from './analysis/portability.ts';
+import { PortabilityCheck } from './analysis/portability-check.ts';
 import { StatementAnalyzer } from './analysis/statement.ts';
 import { checkTree } from './analysis/tree-check.ts';
 import { type Directives, readDirectives } from './comment.ts';

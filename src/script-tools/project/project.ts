@@ -25,12 +25,12 @@ import {
   type LineMap,
   locateFile,
   locateFiles,
-} from '../../embedded/scripting/include/source-text.ts';
+} from '../../embedded/scripting/include/locate-source.ts';
 import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import type { EmbeddedScript } from './embedded/embedded-script.ts';
 import { compact, matchReceivedScript, type Pattern, patternOf } from './embedded/match-script.ts';
 import { isGenerated, isSourceFile, readEmbeddedScripts } from './embedded/read-source-files.ts';
-import { findAllStrings } from './embedded/script-text.ts';
+import { findAllStrings } from './embedded/script-candidate.ts';
 import { SourceModules } from './embedded/source-file.ts';
 import type { DynamicFragment } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';

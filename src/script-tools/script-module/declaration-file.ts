@@ -5,7 +5,7 @@ import { getTsconfig } from 'get-tsconfig';
 import { retryWhileBusy } from '../../base/busy-file.ts';
 import { isGenerated } from '../project/embedded/read-source-files.ts';
 import type { NamedModule } from './function-names.ts';
-import { digestIn, generateDeclarationFile } from './module-text.ts';
+import { digestIn, generateDeclarationFile } from './generate-module.ts';
 
 /** Whether Node treats a `.js` file in this directory as an ES module, according to the nearest package.json. */
 export function isEsmDirectory(directory: string): boolean {

@@ -13,7 +13,7 @@ import { SourceModules } from '../project/embedded/source-file.ts';
 import { decodeStringLiteral, SourceFile } from '../project/embedded/text.ts';
 import { readTokens, type Token } from '../project/embedded/token.ts';
 import { readPreferringEditor, readSourceOrEmpty } from '../project/file/read-text.ts';
-import { digestIn } from './module-text.ts';
+import { digestIn } from './generate-module.ts';
 
 type Field = readonly [name: string, value: string];
 

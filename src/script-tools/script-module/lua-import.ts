@@ -7,8 +7,8 @@ import { readPreferringEditor } from '../project/file/read-text.ts';
 import { ScriptCompiler } from './compile.ts';
 import { DeclarationFiles } from './declaration-file.ts';
 import { type NamedModule, nameFunctions } from './function-names.ts';
+import { generateImportedModule } from './generate-module.ts';
 import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
-import { generateImportedModule } from './module-text.ts';
 
 /** Reads a script with its includes. `onFile` is told every path, also of a missing file, so that it can be watched. */
 export function readImportedScript(path: string, onFile: (path: string) => void = () => {}): ExpandedScript {

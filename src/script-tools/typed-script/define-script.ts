@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Word } from '../../embedded/engine/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
-import { withBufferReplies } from './buffer-view.ts';
+import { withBufferReplies } from './buffer-replies.ts';
 import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from './call.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 

@@ -3,7 +3,7 @@ import { rejectCallbackClient } from '../../client/ioredis.ts';
 import { isUpstash, send as sendToUpstash, type UpstashClient } from '../../client/upstash.ts';
 import type { Plain } from '../../embedded/engine/plain-reply.ts';
 import type { KeysAndArguments } from './argument.ts';
-import { asBuffers, withBufferReplies } from './buffer-view.ts';
+import { asBuffers, withBufferReplies } from './buffer-replies.ts';
 import {
   bigintsToNumbers,
   buffersToStrings,

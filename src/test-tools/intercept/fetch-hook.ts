@@ -1,5 +1,5 @@
 /** The one hook for `fetch`. It recognises the REST requests of Upstash's SDKs, and hands them to a router. */
-import { upstashUrlOf } from '../../embedded/upstash/recognize.ts';
+import { upstashUrlOf } from '../../embedded/upstash/detect-request.ts';
 
 /** Returns the function that answers requests to this URL, or undefined to let them through. */
 export type FetchRouter = (

@@ -1,7 +1,7 @@
 /** Reads what `explore` needs from its surroundings: the replay code, the test's clock and timeout, and the CI system. */
 import { relative, sep } from 'node:path';
 import { dateNow } from '../../base/event-loop.ts';
-import { isUserFrame, parseFrames } from './runtime/source-line.ts';
+import { isUserFrame, parseFrames } from './runtime/call-site.ts';
 
 const SCHEDULE_VARIABLE = 'TIDELOCK_ORDER';
 

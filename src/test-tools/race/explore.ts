@@ -12,15 +12,15 @@ import {
   replayCommand,
   warnInCi,
 } from './environment.ts';
-import { ModuleLoader } from './load/fresh-module.ts';
+import { ModuleLoader } from './load/module-loader.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findSearchCaveats, type SearchCaveats } from './report/coverage.ts';
 import { describeGuess } from './report/guess.ts';
-import { drawSchedule } from './report/picture.ts';
 import { describeRun, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
+import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
-import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/source-line.ts';
+import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/call-site.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
 import { formatReplayCode, parseReplayCode } from './schedule/replay-code.ts';

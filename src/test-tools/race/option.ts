@@ -2,7 +2,7 @@
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ClientChoice } from './redis/client.ts';
-import { isPlainObject } from './runtime/value-text.ts';
+import { isPlainObject } from './runtime/format-value.ts';
 import { FAULT_KINDS, type Fault } from './schedule/move.ts';
 import type { StepTargets } from './step/instrument.ts';
 

@@ -1,7 +1,7 @@
 /** Binds the user's options to the sandbox: gives each function its client, and runs it in the right context. */
 import { fromText } from '../../base/bytes.ts';
 import { CallResult } from './check/call-result.ts';
-import type { ModuleLoader } from './load/fresh-module.ts';
+import type { ModuleLoader } from './load/module-loader.ts';
 import { checkStepTargets, type ExploreOptions } from './option.ts';
 import { attachWorld, createClientFactory } from './redis/client.ts';
 import type { Caller } from './schedule/execution.ts';

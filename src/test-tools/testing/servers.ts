@@ -15,7 +15,7 @@ import type { NodeAddress } from './client-commands.ts';
 import { findDiskCache } from './disk-cache.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
-import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
+import { type ServerSettings, ServersConfig, type ServersOptions } from './servers-config.ts';
 import { currentRealm, haveTestsEnded, type TestRealm } from './test-realm.ts';
 import type { ReopenableListener } from './unix-socket.ts';
 import { findParentThreadLink } from './worker-thread.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { ConnectionAcceptor } from '../../embedded/network/acceptor.ts';
+import { ConnectionAcceptor } from '../../embedded/network/connection-acceptor.ts';
 import { closeServer, listenAt } from '../../embedded/network/listener.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 

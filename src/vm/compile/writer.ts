@@ -15,8 +15,8 @@ import { fuelFor } from '../runtime/state.ts';
 import type { FixedGlobals } from '../value/fixed-globals.ts';
 import { hashString } from '../value/hash.ts';
 import type { LuaValue } from '../value/value.ts';
+import { isTooLongToInline } from './bytecode-size.ts';
 import type { Fact } from './flow/register-flow.ts';
-import { isTooLongToInline } from './length.ts';
 import type { GeneratedNames } from './names.ts';
 
 /** State shared by all functions that are compiled together. */
@@ -68,7 +68,7 @@ export class Writer {
   readonly shared: SharedState;
   readonly capturedRegisters: ReadonlySet<number>;
   readonly globals: FixedGlobals;
-  /** Whether the function is too long to inline table access (see length.ts). */
+  /** Whether the function is too long to inline table access (see bytecode-size.ts). */
   readonly isTooLongToInline: boolean;
   /** The index of the current instruction. */
   pc = 0;

@@ -3,7 +3,7 @@
  * a table, and a short Taylor series covers the remainder. The result matches glibc's for all but about one argument in
  * a thousand; glibc's own error is up to 0.51 ulp.
  */
-import { productError } from './pair.ts';
+import { productError } from './double-double.ts';
 import {
   MIN_NORMAL,
   STEP_BITS,
@@ -13,7 +13,7 @@ import {
   STEPS_PER_UNIT,
   scale,
   stepTable,
-} from './step.ts';
+} from './exp2-table.ts';
 
 /** Outside these limits, the result underflows to 0 or overflows to infinity. */
 const UNDERFLOW_LIMIT = -746;

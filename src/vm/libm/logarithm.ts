@@ -3,8 +3,8 @@
  * which are off by up to 0.52 ulp, for all but one argument in ten thousand. For arguments between 1/2 and 2, one in a
  * thousand differs.
  */
-import { type DoubleDouble, productError, sumOf } from './pair.ts';
-import { STEP_BITS, STEP_HIGH, STEP_LOW, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
+import { type DoubleDouble, productError, sumOf } from './double-double.ts';
+import { STEP_BITS, STEP_HIGH, STEP_LOW, STEPS, STEPS_PER_UNIT, scale, stepTable } from './exp2-table.ts';
 
 /** Returns the natural logarithm, like C's `log`. */
 export function log(x: number): number {

@@ -2,9 +2,10 @@
  * x^y, computed as e^(y ln x) with a double-double logarithm. At worst, one result in two thousand differs from
  * glibc's.
  */
+
+import { productError } from './double-double.ts';
 import { exponential } from './exponential.ts';
 import { logarithm } from './logarithm.ts';
-import { productError } from './pair.ts';
 
 /** C's pow. */
 export function power(x: number, y: number): number {

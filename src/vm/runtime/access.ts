@@ -8,8 +8,8 @@ import { INVALID_KEY, VALUE_OFFSET } from '../value/lua-table.ts';
 import { END_OF_CHAIN } from '../value/slots.ts';
 import { first, LuaTable, type LuaValue } from '../value/value.ts';
 import type { Calls, Metacall } from './call.ts';
-import { indexedName } from './name.ts';
 import { errorAt, type Site, type State, type TailCall, withError } from './state.ts';
+import { indexedName } from './value-name.ts';
 
 /** Maximum length of an `__index` or `__newindex` chain (MAXTAGLOOP). */
 const MAX_METAMETHOD_CHAIN = 100;

@@ -9,8 +9,8 @@ import { power } from '../libm/power.ts';
 import { numberToString, toNumber } from '../value/number.ts';
 import { first, isTruthy, LuaTable, type LuaValue, typeName } from '../value/value.ts';
 import type { Calls, Metacall } from './call.ts';
-import { operandName, registerName } from './name.ts';
 import { errorAt, type Site, type State } from './state.ts';
+import { operandName, registerName } from './value-name.ts';
 
 type BinaryOperation = (a: LuaValue, b: LuaValue, site: Site) => LuaValue;
 

@@ -14,8 +14,8 @@ import {
   typeName,
   Userdata,
 } from '../value/value.ts';
-import { calleeName, iteratorName, type ValueName } from './name.ts';
 import { errorAt, type Site, type State, TAIL_CALLS_PER_TRAMPOLINE, TailCall, withError } from './state.ts';
+import { calleeName, iteratorName, type ValueName } from './value-name.ts';
 
 /** The class of all generator objects, for `instanceof`. */
 export const Gen: { new (): LuaGenerator } = makeGeneratorClass();

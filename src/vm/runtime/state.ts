@@ -15,7 +15,7 @@ import {
   LuaTable,
   type LuaValue,
 } from '../value/value.ts';
-import { calleeName } from './name.ts';
+import { calleeName } from './value-name.ts';
 
 /** A call site: an instruction that calls a function or may raise an error, with its position in the source. */
 export class Site {

@@ -4,13 +4,13 @@
  */
 // biome-ignore-all lint/complexity/noArguments: `arguments.length` tells a missing argument from nil; a rest array is slower.
 import { badArgument, raise } from '../error/error.ts';
-import { acos, asin, atan, atan2 } from '../libm/angle.ts';
-import { cos, sin, tan } from '../libm/circle.ts';
+import { exponentOf, scale } from '../libm/exp2-table.ts';
 import { exp } from '../libm/exponential.ts';
 import { cosh, sinh } from '../libm/hyperbolic.ts';
+import { acos, asin, atan, atan2 } from '../libm/inverse-trigonometry.ts';
 import { log } from '../libm/logarithm.ts';
 import { power } from '../libm/power.ts';
-import { exponentOf, scale } from '../libm/step.ts';
+import { cos, sin, tan } from '../libm/trigonometry.ts';
 import { checkInteger, checkNumber } from '../runtime/argument.ts';
 import { type Library, returnsNumber } from '../runtime/builtin.ts';
 import type { LuaResult, LuaValue } from '../value/value.ts';

@@ -6,8 +6,8 @@
 import { ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
 import type { InterpretedCall } from '../error/call-stack.ts';
 import type { Frame } from '../interpret/frame.ts';
-import { calleeName, type ValueName } from '../runtime/name.ts';
 import type { Box, Site } from '../runtime/state.ts';
+import { calleeName, type ValueName } from '../runtime/value-name.ts';
 import type { Coroutine, LuaValue } from '../value/value.ts';
 
 /** A variable of a running function. Assigning to `value` changes the variable. */

@@ -9,10 +9,10 @@ import {
 } from '../../../src/cli/portable/finding.ts';
 import { type FormatName, formatReport } from '../../../src/cli/portable/report.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../src/embedded/engine/script/recording-runner.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
-import type { Target } from '../../../src/embedded/portable/target/row.ts';
 import { findTarget } from '../../../src/embedded/portable/target/target.ts';
+import type { Target } from '../../../src/embedded/portable/target/target-types.ts';
 
 interface ScriptRun {
   readonly source: string;

@@ -4,7 +4,7 @@ import { bytes } from '../../../src/base/bytes.ts';
 import { commandTable } from '../../../src/embedded/commands/table.ts';
 import { keyPositions } from '../../../src/embedded/core/command/key-spec.ts';
 import { predictResponse } from '../../../src/embedded/portable/predict-response.ts';
-import type { Target, Verdict } from '../../../src/embedded/portable/target/row.ts';
+import type { Target, Verdict } from '../../../src/embedded/portable/target/target-types.ts';
 import { TARGETS } from '../../../src/embedded/portable/target/targets.ts';
 import {
   rulesTriggeredByCall,

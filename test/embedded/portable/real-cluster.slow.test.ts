@@ -4,11 +4,11 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../src/embedded/engine/script/recording-runner.ts';
 import { predictResponse, worstOf } from '../../../src/embedded/portable/predict-response.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
-import type { Target, Verdict } from '../../../src/embedded/portable/target/row.ts';
 import { findTarget } from '../../../src/embedded/portable/target/target.ts';
+import type { Target, Verdict } from '../../../src/embedded/portable/target/target-types.ts';
 import { RawConnection } from '../../support/redis/oracle.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../support/redis/redis-cluster.ts';
 

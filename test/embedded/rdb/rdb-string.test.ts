@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, fromBuffer } from '../../../src/base/bytes.ts';
 import { appendPayloadFooter, verifyPayload } from '../../../src/embedded/rdb/dump-payload.ts';
-import { RdbCorruptionError } from '../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../src/embedded/rdb/rdb-corruption-error.ts';
 import { RdbReader } from '../../../src/embedded/rdb/rdb-reader.ts';
 import { RdbWriter } from '../../../src/embedded/rdb/rdb-writer.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';

@@ -5,13 +5,13 @@
  */
 import assert from 'node:assert';
 import fc from 'fast-check';
-import { buildCallArguments, createCallPrefixes } from '../../../src/locks/redlock/core/call-head.ts';
+import { buildCallArguments, createCallPrefixes } from '../../../src/locks/redlock/core/call-prefix.ts';
 import { keysOf } from '../../../src/locks/redlock/core/key.ts';
 import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
 import * as requests from '../../../src/locks/redlock/core/request.ts';
 import { policyOf } from '../../../src/locks/redlock/core/restart-check.ts';
 import type { Scripts } from '../../../src/locks/redlock/core/script.ts';
-import { RequestMerger } from '../../../src/locks/redlock/instance/joiner.ts';
+import { RequestMerger } from '../../../src/locks/redlock/instance/request-merger.ts';
 import { resolveSettings } from '../../../src/locks/redlock/quorum/option.ts';
 import { EPOCH_MS } from './machine/process.ts';
 import type { Dataset, Host, ScriptRunner } from './machine/server.ts';

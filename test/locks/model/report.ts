@@ -5,7 +5,7 @@ import type { LabEvent } from '../../../src/test-tools/lab/history/event.ts';
 import type { History } from '../../../src/test-tools/lab/history/history.ts';
 import type { NewEvent } from '../../../src/test-tools/lab/history/recorder.ts';
 import { renderPage } from '../../../src/test-tools/lab/picture/page.ts';
-import { replaceIdsWithNames } from '../../../src/test-tools/lab/story/name.ts';
+import { replaceIdsWithNames } from '../../../src/test-tools/lab/story/display-name.ts';
 import { formatStory, tellStory } from '../../../src/test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../../src/test-tools/lab/story/text-timeline.ts';
 import type { Hold, Input, Request } from './machine/protocol.ts';

@@ -6,8 +6,8 @@ import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { toInstance } from '../../../src/client/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import type { TargetName } from '../../../src/embedded/portable/target/row.ts';
 import { TARGET_NAMES } from '../../../src/embedded/portable/target/target.ts';
+import type { TargetName } from '../../../src/embedded/portable/target/target-types.ts';
 import { type Instance, LockUnavailable, Redlock } from '../../../src/redlock.ts';
 import { flushPending } from '../../support/redlock/quorum.ts';
 

@@ -10,7 +10,7 @@ import { buildPlayground } from '../../../build/playground.ts';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../../src/script-tools/playground/example/all.ts';
-import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/address.ts';
+import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/link.ts';
 import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Input, KeyList } from '../../../src/script-tools/playground/protocol.ts';
-import { EditorAssistant } from '../../../src/script-tools/playground/worker/assistant.ts';
 import { ConsoleClients } from '../../../src/script-tools/playground/worker/client.ts';
+import { EditorAssistant } from '../../../src/script-tools/playground/worker/editor-assistant.ts';
 import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 
 const INPUT: Input = { script: '', functionName: '', keys: '', args: '', data: '', server: '', nowMs: 1e12 };

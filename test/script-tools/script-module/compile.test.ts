@@ -6,11 +6,11 @@ import { fromText } from '../../../src/base/bytes.ts';
 import { readExpandedSync } from '../../../src/embedded/scripting/include/expand.ts';
 import { ScriptCompiler } from '../../../src/script-tools/script-module/compile.ts';
 import { nameFunctions } from '../../../src/script-tools/script-module/function-names.ts';
-import { isSameModule } from '../../../src/script-tools/script-module/generated-module.ts';
 import {
   generateDeclarationFile,
   generateModule,
-} from '../../../src/script-tools/script-module/module-text.ts';
+} from '../../../src/script-tools/script-module/generate-module.ts';
+import { isSameModule } from '../../../src/script-tools/script-module/generated-module.ts';
 
 const compiler = new ScriptCompiler('.');
 const compile = (source: string) =>

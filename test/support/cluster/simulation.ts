@@ -9,8 +9,8 @@ import { handleMessage } from '../../../src/embedded/cluster/gossip/receive.ts';
 import { TICK_MS, tick } from '../../../src/embedded/cluster/gossip/tick.ts';
 import { createInitialStates } from '../../../src/embedded/cluster/node/initial-state.ts';
 import type { ClusterState } from '../../../src/embedded/cluster/state/cluster-state.ts';
+import { ClusterStep, type NodeData } from '../../../src/embedded/cluster/state/cluster-step.ts';
 import type { Message } from '../../../src/embedded/cluster/state/message.ts';
-import { ClusterStep, type NodeData } from '../../../src/embedded/cluster/state/step.ts';
 import { nodeAddress } from '../../../src/embedded/topology/cluster-node.ts';
 
 const FIRST_PORT = 7000;

@@ -6,8 +6,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createClocks, Machine } from '../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../src/test-tools/lab/world/real-time-watch.ts';
+import { runTimeline } from '../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../src/test-tools/lab/world/turn.ts';
 
 /** Most terminations happen inside a hook, but not all, so this runs several. */
 const TERMINATIONS = 4;

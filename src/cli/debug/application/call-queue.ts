@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
 import type { CallOutcome, ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import { DEBUG_DIRECTORY_ENV } from '../../../embedded/engine/script/watched-scripts.ts';
+import { DEBUG_DIRECTORY_ENV } from '../../../embedded/engine/script/instrumented-runner.ts';
 import {
   callFilePaths,
   PID_FILE,

@@ -7,7 +7,7 @@ import { LineReader } from '../terminal/line-reader.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
 import { CallSessions, type DebuggerFrontEnd } from './call-sessions.ts';
-import { TerminalFrontEnd } from './terminal-user.ts';
+import { TerminalFrontEnd } from './terminal-front-end.ts';
 
 export interface ProgramOptions {
   /** Selects which scripts to debug, by file, function name or text. */

@@ -10,7 +10,7 @@ import {
   type IndexedLines,
   indexLines,
   locateFile,
-} from '../../../embedded/scripting/include/source-text.ts';
+} from '../../../embedded/scripting/include/locate-source.ts';
 
 /**
  * Returns a predicate that tests whether a script contains the text of `NAME.lua` or `NAME-9.lua` from any installed

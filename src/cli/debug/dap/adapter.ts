@@ -15,7 +15,7 @@ import {
 } from '../../../embedded/scripting/debugger/navigator.ts';
 import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import { formatReply } from '../../../embedded/wire/reply-text.ts';
+import { formatReply } from '../../../embedded/wire/format-reply.ts';
 import { readNamedScript } from '../../../script-tools/project/project.ts';
 import { runCommand } from '../../terminal/run-command.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';

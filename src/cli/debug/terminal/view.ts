@@ -24,7 +24,7 @@ import {
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
-import { formatReply } from '../../../embedded/wire/reply-text.ts';
+import { formatReply } from '../../../embedded/wire/format-reply.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT_LINES = 2;

@@ -1,9 +1,9 @@
 /** Resolves slot ownership. If two nodes claim a slot, the one with the higher config epoch wins. */
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header } from '../state/message.ts';
 import { claimedSlots, isClaimed, type SlotClaim } from '../state/slot-set.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 interface Claim {
   readonly slots: SlotClaim;

@@ -1,7 +1,7 @@
 /** Runs the election in which a replica becomes master, after its master has failed or after CLUSTER FAILOVER. */
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import type { Member } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 /**
  * Before an election, a replica waits this long plus a random delay of up to the same length, so that the other nodes

@@ -2,9 +2,10 @@
  * Failure detection: a node is first suspected (PFAIL), is marked as failed (FAIL) when enough masters agree, and is
  * cleared when it returns.
  */
+
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Gossip } from '../state/message.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 /** A failure report stays valid for this many node timeouts. */
 const REPORT_VALIDITY_TIMEOUTS = 2;

@@ -1,7 +1,7 @@
 /** Decides whether the cluster state is `ok`: all slots are served, and this node can reach a majority of masters. */
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 /**
  * A master rejects requests for this long after starting, so that it can learn whether it was replaced. Unlike in

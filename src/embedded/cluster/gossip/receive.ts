@@ -1,7 +1,8 @@
 /** Handles the cluster bus messages that a node receives. */
+
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Body, Message } from '../state/message.ts';
-import type { ClusterStep } from '../state/step.ts';
 import { applyClaim, resolveEpochCollision, sendUpdateIfOutdated } from './claim.ts';
 import { clearFailure, processGossip } from './failure.ts';
 import { runReplicaTasks } from './replica.ts';

@@ -1,6 +1,7 @@
 /** A replica's cluster duties: replacing a failed master, and migrating to a master that has no replicas. */
+
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member, MIN_SYNCED_OFFSET } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 import { becomeReplicaOf } from './claim.ts';
 import { runElection } from './election.ts';
 

@@ -1,6 +1,7 @@
 /** A node's periodic work, ten times a second: pings, failure detection and elections. */
+
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 import { suspectIfUnresponsive } from './failure.ts';
 import { updateClusterHealth } from './health.ts';
 import { runReplicaTasks } from './replica.ts';

@@ -1,8 +1,9 @@
 /** Voting: masters elect a replica to replace a failed master. Each master has one vote per epoch. */
+
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header, Message } from '../state/message.ts';
 import { claimedSlots } from '../state/slot-set.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 /**
  * After voting for a replica, a master waits this many node timeouts before it votes again to replace the same failed

@@ -1,7 +1,7 @@
 /** Checks the commands that a script calls on a cluster node. A script may only use keys that this node serves. */
 import { ErrorReply } from '../../../base/reply.ts';
 import type { RoutingMode } from '../../core/client/routing-mode.ts';
-import type { ScriptRequest } from '../../core/port/membership.ts';
+import type { ScriptRequest } from '../../core/port/cluster-membership.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { CROSS_SLOT, DOWN, DOWN_FOR_WRITES, NOT_SERVED, routeRequests } from './redirection.ts';

@@ -11,8 +11,8 @@ import { becomeReplicaOf, bumpConfigEpoch } from '../gossip/claim.ts';
 import { promoteToMaster } from '../gossip/election.ts';
 import { MANUAL_FAILOVER_MS, startHandshake } from '../gossip/receive.ts';
 import { runReplicaTasks } from '../gossip/replica.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { busPortOf, isMaster, type Member } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 import type { ClusterHandler } from './request.ts';
 
 const error = (text: string): ErrorReply => new ErrorReply(`ERR ${text}`);

@@ -2,11 +2,11 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
-import type { SlotKeyIndex } from '../node/slot-keys.ts';
+import type { BusMessageStats } from '../node/bus-message-stats.ts';
+import type { SlotKeyIndex } from '../node/slot-key-index.ts';
 import type { SlotMigrations } from '../node/slot-migrations.ts';
-import type { BusMessageStats } from '../node/traffic.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import type { NodeAddress } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 
 export interface ClusterRequest {
   readonly step: ClusterStep;

@@ -6,8 +6,8 @@ import { ErrorReply, OK } from '../../../base/reply.ts';
 import { parseSlotList, parseSlotRanges, slotArg } from '../../core/command/slot-argument.ts';
 import { becomeReplicaOf, bumpConfigEpoch } from '../gossip/claim.ts';
 import { updateClusterHealth } from '../gossip/health.ts';
+import type { ClusterStep } from '../state/cluster-step.ts';
 import { isMaster, type Member } from '../state/member.ts';
-import type { ClusterStep } from '../state/step.ts';
 import type { ClusterHandler, ClusterRequest } from './request.ts';
 
 const NOT_EMPTY = new ErrorReply('ERR DB must be empty to perform CLUSTER FLUSHSLOTS.');

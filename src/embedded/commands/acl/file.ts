@@ -2,7 +2,7 @@
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminSpec } from './row.ts';
+import { adminSpec } from './base-spec.ts';
 import { disconnectDeletedUser } from './user.ts';
 
 const NO_FILE = new ErrorReply(

@@ -9,7 +9,7 @@ import { CATEGORIES } from '../../core/command/category.ts';
 import { arg, fitsArity } from '../../core/command/command.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminSpec, unrestrictedSpec } from './row.ts';
+import { adminSpec, unrestrictedSpec } from './base-spec.ts';
 
 const MAX_BITS = 4096;
 const BITS_OUT_OF_RANGE = new ErrorReply(

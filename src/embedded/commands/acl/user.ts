@@ -8,7 +8,7 @@ import type { Session } from '../../core/client/session.ts';
 import { positionsFrom } from '../../core/observe/redaction.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { adminSpec } from './row.ts';
+import { adminSpec } from './base-spec.ts';
 
 const BAD_NAME = new ErrorReply("ERR Usernames can't contain spaces or null characters");
 const CANNOT_REMOVE_DEFAULT = new ErrorReply("ERR The 'default' user cannot be removed");

@@ -18,7 +18,7 @@ import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { commandDocs } from './command-docs.ts';
-import { commandInfoReply, displayName, keyFlags } from './command-row.ts';
+import { commandInfoReply, displayName, keyFlags } from './command-info.ts';
 
 const INVALID_COMMAND = new ErrorReply('ERR Invalid command specified');
 const NO_KEYS = new ErrorReply('ERR The command has no key arguments');

@@ -22,7 +22,7 @@ import type { Context } from '../../core/run/context.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
-import { canRebind, type PortRebinds, rebindPorts, requiredPortRebinds } from './move-ports.ts';
+import { canRebind, type PortRebinds, rebindPorts, requiredPortRebinds } from './rebind-ports.ts';
 
 const NO_CONFIG_FILE = new ErrorReply('ERR The server is running without a config file');
 

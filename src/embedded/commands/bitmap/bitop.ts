@@ -8,7 +8,7 @@ import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpStringForRead, type StringValue, stringLength, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
-import { forEachChunk } from './piece.ts';
+import { forEachChunk } from './chunk.ts';
 
 const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single source key.');
 

@@ -8,7 +8,7 @@ import { arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpStringForRead, type StringValue, stringLength } from '../../keyspace/value/string.ts';
-import { forEachChunk } from './piece.ts';
+import { forEachChunk } from './chunk.ts';
 
 const NOT_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 

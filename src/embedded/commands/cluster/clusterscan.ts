@@ -11,7 +11,7 @@ import { isKeyword } from '../../core/command/argument.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { parseScanOptions } from '../../core/command/scan.ts';
 import { slotArg } from '../../core/command/slot-argument.ts';
-import type { ClusterMembership, SlotIndex } from '../../core/port/membership.ts';
+import type { ClusterMembership, SlotIndex } from '../../core/port/cluster-membership.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { typeOf } from '../../keyspace/value/value.ts';

@@ -4,7 +4,7 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK } from '../../../base/reply.ts';
 import { builtInModules } from '../../compat/built-in-module.ts';
-import { recordDenial } from '../../core/client/denial.ts';
+import { recordDenial } from '../../core/client/acl-check.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { positionsAfter, positionsFrom } from '../../core/observe/redaction.ts';

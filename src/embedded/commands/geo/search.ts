@@ -1,7 +1,7 @@
 /** Geo commands that search an area: GEOSEARCH, GEOSEARCHSTORE and the older GEORADIUS family. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, type Reply } from '../../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../../core/command/command.ts';
 import { type KeySpec, keyAt, keysAfter } from '../../core/command/key-spec.ts';

@@ -1,7 +1,7 @@
 /** HRANDFIELD: random fields of a hash. */
 
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { int64Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';

@@ -1,7 +1,7 @@
 /** Hash commands that read: one field, several, or all of them. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, MapReply, type Reply } from '../../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';

@@ -7,7 +7,7 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpStringForWrite, type StringValue } from '../../keyspace/value/string.ts';
-import { hashToRegisterAndValue, REGISTER_COUNT } from './pattern.ts';
+import { hashToRegisterAndValue, REGISTER_COUNT } from './element-hash.ts';
 import { describeRuns, estimateCardinality, isDense, registersOf, Sketch, sketchBytes } from './sketch.ts';
 
 const NO_KEY = new ErrorReply('ERR The specified key does not exist');

@@ -2,7 +2,7 @@
  * Estimates how many different elements were added to a HyperLogLog, from its registers. The algorithm is from Otmar
  * Ertl, "New cardinality estimation algorithms for HyperLogLog sketches", arXiv:1702.01284.
  */
-import { REGISTER_COUNT, RUN_BITS } from './pattern.ts';
+import { REGISTER_COUNT, RUN_BITS } from './element-hash.ts';
 
 const ALPHA = 0.7213475204444817;
 

@@ -9,9 +9,9 @@ import { writeLatin1 } from '../../../base/memory/latin1.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { type StringValue, stringLength, textOf, viewOf } from '../../keyspace/value/string.ts';
 import { MAX_JS_STRING_LENGTH, StringBuffer } from '../../keyspace/value/string-buffer.ts';
+import { mergeDense, writeDense } from './dense-encoding.ts';
+import { REGISTER_COUNT } from './element-hash.ts';
 import { estimate } from './estimate.ts';
-import { REGISTER_COUNT } from './pattern.ts';
-import { mergeDense, writeDense } from './register.ts';
 import {
   MAX_SPARSE_VALUE,
   MAX_VALUE_RUN_LENGTH,
@@ -20,7 +20,7 @@ import {
   runValueAt,
   sizeOfRun,
   writeRun,
-} from './run.ts';
+} from './sparse-encoding.ts';
 
 /** The bytes `HYLL`. */
 const MAGIC = 0x48594c4c;

@@ -13,8 +13,8 @@ import {
 import { keyAt } from '../../core/command/key-spec.ts';
 import { mayExpireAt, readConditions } from '../../core/key/expire-condition.ts';
 import type { Context } from '../../core/run/context.ts';
+import { deleteExpiredKey } from '../../core/run/delete-expired-key.ts';
 import { command } from '../../core/run/handler.ts';
-import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
 
 const baseSpec = {
   group: 'generic',

@@ -1,7 +1,7 @@
 /** Commands that iterate over the keyspace: KEYS, SCAN and RANDOMKEY. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import type { CommandSpec } from '../../core/command/command.ts';

@@ -9,7 +9,7 @@ import type { RunningScript } from '../../core/command/outcome.ts';
 import type { FunctionInfo, LibraryInfo } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { baseSpec, errorReply, functionRunnerOf } from './function-row.ts';
+import { baseSpec, errorReply, functionRunnerOf } from './function-base-spec.ts';
 
 const NO_PATTERN = new ErrorReply('ERR library name argument was not given');
 

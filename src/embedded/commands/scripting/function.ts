@@ -4,9 +4,9 @@ import { subcommandSyntaxError, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
+import { baseSpec, errorReply, functionRunnerOf, writeSpec } from './function-base-spec.ts';
 import { functionHelp } from './function-help.ts';
 import { list, stats } from './function-list.ts';
-import { baseSpec, errorReply, functionRunnerOf, writeSpec } from './function-row.ts';
 
 const NOT_FOUND = new ErrorReply('ERR Library not found');
 const INVALID_FLUSH_OPTION = new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');

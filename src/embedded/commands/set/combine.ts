@@ -5,7 +5,7 @@
 
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { NUMKEYS_TOO_LARGE, SYNTAX } from '../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, SetReply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword } from '../../core/command/argument.ts';

@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, type Reply, SetReply } from '../../../base/reply.ts';
 import { boundedArg } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';

@@ -1,7 +1,7 @@
 /** Builds replies from stream entries. Each entry is an ID and a flat array of fields and values. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { MapReply, type Reply } from '../../../base/reply.ts';
 import type { StreamId } from '../../../base/structs/stream-id.ts';
 import type { StreamLog } from '../../../base/structs/stream-log.ts';

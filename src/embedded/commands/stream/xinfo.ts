@@ -2,7 +2,7 @@
 
 import { EMPTY } from '../../../base/bytes.ts';
 import { NO_SUCH_KEY, oneLine, subcommandSyntaxError } from '../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../base/reply.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID, type Uint64 } from '../../../base/structs/stream-id.ts';
 import type { Differences } from '../../compat/difference.ts';

@@ -24,8 +24,8 @@ import {
 import { addInt64 } from '../../core/command/int64.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
+import { deleteExpiredKey } from '../../core/run/delete-expired-key.ts';
 import { command } from '../../core/run/handler.ts';
-import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
 import { integerOf, lookUpStringForWrite, type StringValue, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 

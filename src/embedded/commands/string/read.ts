@@ -6,7 +6,7 @@ import { integerArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
-import { ReplyHeapGuard } from '../../core/memory/reply-room.ts';
+import { ReplyHeapGuard } from '../../core/memory/reply-heap-guard.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { isString, lookUpStringForRead, sliceOf, stringLength, textOf } from '../../keyspace/value/string.ts';

@@ -13,8 +13,8 @@ import {
 } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
+import { deleteExpiredKey } from '../../core/run/delete-expired-key.ts';
 import { command } from '../../core/run/handler.ts';
-import { deleteExpiredKey } from '../../core/run/past-expiry.ts';
 import { expectString, lookUpStringForRead, textOf } from '../../keyspace/value/string.ts';
 import { type Condition, meetsCondition } from './condition.ts';
 import { COMPARE_OPTIONS, OPTION, parseExpireAtMs, readOptions, SET_OPTIONS } from './option.ts';

@@ -2,7 +2,7 @@
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { formatShortest } from '../../../base/number/shortest-double.ts';
 import { Double, EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../base/reply.ts';

@@ -1,7 +1,7 @@
 /** Union, intersection and difference of sorted sets and sets, with weights. */
 
 import { type ByteString, compareBytes } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { Dict } from '../../../base/structs/dict.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
 import type { ZSetValue } from '../../keyspace/value/zset.ts';

@@ -5,7 +5,7 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
-import { allocationMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword, timeoutArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';

@@ -1,7 +1,7 @@
 /** ZRANDMEMBER: returns random members of a sorted set, optionally with their scores. */
 
 import { SYNTAX } from '../../../base/error-reply.ts';
-import { allocationMeter } from '../../../base/memory/work-meter.ts';
+import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';

@@ -1,7 +1,7 @@
 /** Turns the result of a sorted set command into a reply, or stores it at a key. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { Double, type Reply } from '../../../base/reply.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import type { Context } from '../../core/run/context.ts';

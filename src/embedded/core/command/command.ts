@@ -100,7 +100,7 @@ export interface CommandSpec extends IntroducedIn {
   /** The arguments in the notation of syntax.ts, such as `key value [NX|XX] [EX seconds|PX milliseconds]`. */
   readonly syntax: string;
   /**
-   * The shape of the reply, such as `string? | string[] with count` (see reply-form.ts). Undefined if it is too complex
+   * The shape of the reply, such as `string? | string[] with count` (see reply-shape.ts). Undefined if it is too complex
    * for that notation.
    */
   readonly reply?: string | undefined;

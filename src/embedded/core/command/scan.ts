@@ -7,7 +7,7 @@ import { INVALID_CURSOR, SYNTAX } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { compileGlob, type GlobMatcher } from '../../../base/structs/glob.ts';
-import type { AddedOptions } from '../../compat/addition.ts';
+import type { AddedOptions } from '../../compat/added-options.ts';
 import type { Differences } from '../../compat/difference.ts';
 import { integerArg, isKeyword } from './argument.ts';
 

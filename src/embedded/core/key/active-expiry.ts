@@ -6,7 +6,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Timer, World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
-import { KeyExpiryIndex } from '../../keyspace/value/timed-keys.ts';
+import { KeyExpiryIndex } from '../../keyspace/value/key-expiry-index.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { Keyspace } from './keyspace.ts';
 

@@ -6,7 +6,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
-import { KeyExpiryIndex } from '../../keyspace/value/timed-keys.ts';
+import { KeyExpiryIndex } from '../../keyspace/value/key-expiry-index.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import { type FieldExpiryHost, purgeExpiredFields } from './expired-fields.ts';
 

@@ -9,7 +9,7 @@ import { StringPool } from '../../../base/structs/string-pool.ts';
 import type { World } from '../../../base/world.ts';
 import { Database } from '../../keyspace/database.ts';
 import type { DatabaseHost, ExpiredKeyPolicy } from '../../keyspace/database-host.ts';
-import type { AccessStampPolicy } from '../../keyspace/usage/key-access.ts';
+import type { AccessStampPolicy } from '../../keyspace/usage/key-access-stamps.ts';
 import { LfuCounter, NoTouchPolicy } from '../../keyspace/usage/lfu.ts';
 import type { Session } from '../client/session.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';

@@ -3,10 +3,10 @@
  * With it, a few samples per eviction are enough to find keys that are nearly the oldest.
  *
  * A candidate is a key's slot (its index in the database) plus its mark (its last access time or LFU counter, see
- * key-access.ts). If the slot still has that mark later, its key is just as good a candidate, even if it is a different
+ * key-access-stamps.ts). If the slot still has that mark later, its key is just as good a candidate, even if it is a different
  * key. So the pool never needs to read or compare key names.
  */
-import type { AccessClock, KeyAccessStamps } from '../../keyspace/usage/key-access.ts';
+import type { AccessClock, KeyAccessStamps } from '../../keyspace/usage/key-access-stamps.ts';
 
 /**
  * The pool size: twice the number of evictions per sampling round (DRAWN_FOR in eviction.ts). A smaller pool would lose

@@ -2,7 +2,7 @@
  * Observer: times commands and reports them to MONITOR, SLOWLOG, LATENCY and the INFO statistics.
  * Reading the clock twice costs as much as a GET. So unless a monitor or setting needs every command, we only time the
  * first few calls of each command, one in SAMPLE_EVERY after that, and requests that may be slow (see
- * short-request.ts). A client's other requests are timed in batches (see short-calls.ts).
+ * fast-request.ts). A client's other requests are timed in batches (see fast-call-batch-timer.ts).
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
@@ -11,11 +11,11 @@ import { type Command, FLAGS } from '../command/command.ts';
 import type { CommandTable } from '../command/command-table.ts';
 import type { Config } from '../parameter/config.ts';
 import { CommandLog, type LogName } from './command-log.ts';
+import { FastCallBatchTimer } from './fast-call-batch-timer.ts';
+import { maxFastArgumentCount } from './fast-request.ts';
 import { LatencyEvents } from './latency-events.ts';
 import { type MonitoredEngine, Monitors } from './monitor.ts';
 import { withoutSecrets } from './redaction.ts';
-import { FastCallBatchTimer } from './short-calls.ts';
-import { maxFastArgumentCount } from './short-request.ts';
 import { guessSlowestRequest, type SlowRequest } from './slow-request.ts';
 import type { Stats } from './stats.ts';
 

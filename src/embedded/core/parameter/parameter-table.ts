@@ -13,7 +13,7 @@ import {
 } from '../../compat/release.ts';
 import { REDIS_7_0_LETTERS, REDIS_8_8_LETTERS } from './keyspace-event.ts';
 import { LOG_LEVELS } from './log.ts';
-import { findSetting } from './other-server.ts';
+import { findSetting } from './other-server-settings.ts';
 import { findParameter, type Parameter, parameterNames } from './parameter.ts';
 import { INT_MAX, integer, oneOf, shutdownFlagsRule, type ValueRule } from './parameter-type.ts';
 import { EVICTION_POLICIES } from './supported.ts';

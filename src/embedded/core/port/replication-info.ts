@@ -2,14 +2,14 @@
  * Builds the replication ID, offset and backlog fields of INFO replication. They are needed even for an engine that has
  * never used replication.
  */
-import type { ServerIdentity } from '../observe/identity.ts';
+import type { ServerIdentity } from '../observe/server-identity.ts';
 import type { Config } from '../parameter/config.ts';
 import type { ReplicationInfo } from './replication.ts';
 
 /** The value of `master_replid2` when there is no previous replication ID. */
 export const NO_REPLICATION_ID = '0'.repeat(40);
 
-/** The state of a replication history (src/embedded/replication/stream/history.ts). */
+/** The state of a replication history (src/embedded/replication/stream/replication-history.ts). */
 interface ReplicationHistoryState {
   readonly id: string;
   readonly secondId: string;

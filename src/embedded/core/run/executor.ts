@@ -8,8 +8,8 @@
 
 import type { ByteString } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY, wrongArity } from '../../../base/error-reply.ts';
+import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { allocationMeter } from '../../../base/memory/work-meter.ts';
 import { ErrorReply, type Reply, Sequence } from '../../../base/reply.ts';
 import { unknownCommandError, unknownSubcommandError } from '../../compat/unsupported.ts';
 import type { Database } from '../../keyspace/database.ts';

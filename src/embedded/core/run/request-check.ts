@@ -8,7 +8,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { denialMessage } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
-import { checkAcl } from '../client/denial.ts';
+import { checkAcl } from '../client/acl-check.ts';
 import { GUARD_FLAGS, type QueuedCommand, type Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';
 import { mayWrite } from '../command/request.ts';

@@ -9,7 +9,7 @@ import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { findDenial } from '../acl/access.ts';
-import { checkAcl } from '../client/denial.ts';
+import { checkAcl } from '../client/acl-check.ts';
 import type { RoutingMode } from '../client/routing-mode.ts';
 import { GUARD_FLAGS, Session, SILENT_PEER } from '../client/session.ts';
 import { type Argv, type Command, FLAGS, fitsArity } from '../command/command.ts';
@@ -23,7 +23,7 @@ import {
   checkKeyLocking,
   scriptCallErrorsFor,
   unknownCommandInScriptError,
-} from './script-refusal.ts';
+} from './script-call-errors.ts';
 import type { Server } from './server.ts';
 
 const WRITE_IN_READ_ONLY_SCRIPT = new ErrorReply(

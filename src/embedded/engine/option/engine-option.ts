@@ -9,7 +9,7 @@ import {
   REDIS_7_0,
   type ServerBehaviour,
 } from '../../compat/compat.ts';
-import type { TargetName } from '../../portable/target/row.ts';
+import type { TargetName } from '../../portable/target/target-types.ts';
 import { buildSettingHints, type ConfigOption } from './config-option.ts';
 
 /** Options for `new Engine`. */

@@ -2,7 +2,7 @@
 
 import { process } from '../../../base/platform/node.ts';
 import type { CompatServer } from '../../compat/compat.ts';
-import type { TargetName } from '../../portable/target/row.ts';
+import type { TargetName } from '../../portable/target/target-types.ts';
 import type { EngineOptions } from './engine-option.ts';
 
 /** Turns `TIDELOCK_COMPAT` and `TIDELOCK_LIKE` into engine options. The engine validates them. */

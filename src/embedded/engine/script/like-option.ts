@@ -7,8 +7,8 @@ import { ErrorReply, type Reply, Verbatim } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
 import { describeRuleProblem } from '../../portable/explanation.ts';
 import { predictResponse, type ScriptAction } from '../../portable/predict-response.ts';
-import type { Target } from '../../portable/target/row.ts';
 import { findTarget, unknownTargetMessage } from '../../portable/target/target.ts';
+import type { Target } from '../../portable/target/target-types.ts';
 import {
   keysOf,
   rulesTriggeredByCall,

@@ -18,15 +18,15 @@ import type { Server } from '../../core/run/server.ts';
 import { dialectOf } from '../../persistence/value/rdb-version.ts';
 import { createLibraryWriter, type LibraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';
 import { clusterPolicyOf, oomPolicyOf } from '../../scripting/flag.ts';
-import { FunctionRegistry } from '../../scripting/function/functions.ts';
+import { FunctionRegistry } from '../../scripting/function/function-registry.ts';
 import type { FunctionLibrary, LibraryFunction } from '../../scripting/function/library.ts';
-import { ScriptRegistry } from '../../scripting/run/scripts.ts';
+import { ScriptRegistry } from '../../scripting/run/script-registry.ts';
 import { SlicedRun } from '../../scripting/run/sliced-run.ts';
 import type { VmOptions } from '../../scripting/sandbox.ts';
 import type { Script } from '../../scripting/script-cache.ts';
 import { unexpectedFlag } from '../../scripting/shebang.ts';
-import { debugOnCopy } from './copy-dialog.ts';
-import { debugInPlace } from './ldb-dialog.ts';
+import { debugOnCopy } from './copy-debug-session.ts';
+import { debugInPlace } from './ldb-debug-session.ts';
 
 const WRITE_FLAG_IN_READ_ONLY_CALL = new ErrorReply(
   'ERR Can not execute a script with write flag using *_ro command.',

@@ -1,5 +1,5 @@
 /**
- * Converts between a key's stored LRU/LFU number (its "mark", see key-access.ts) and the idle time or access frequency
+ * Converts between a key's stored LRU/LFU number (its "mark", see key-access-stamps.ts) and the idle time or access frequency
  * used by OBJECT, RESTORE and RDB files.
  */
 import type { ByteString } from '../../../base/bytes.ts';
@@ -19,7 +19,7 @@ export interface AccessStampContext {
   readonly lfuCounter: LfuCounter | undefined;
 }
 
-/** Decodes a key's mark (see key-access.ts). */
+/** Decodes a key's mark (see key-access-stamps.ts). */
 export function decodeIdleAndFrequency(
   { idleClock, lfuCounter }: AccessStampContext,
   mark: number,
@@ -29,7 +29,7 @@ export function decodeIdleAndFrequency(
 }
 
 /**
- * Encodes an idle time or frequency as a key's mark (see key-access.ts). LFU policies need `frequency`, and the others
+ * Encodes an idle time or frequency as a key's mark (see key-access-stamps.ts). LFU policies need `frequency`, and the others
  * need `idleSeconds`. Returns undefined if the needed value is missing.
  */
 export function encodeAccessStamp(

@@ -1,9 +1,9 @@
 /**
- * The two rules for updating a key's access data (AccessStampPolicy in key-access.ts): LfuCounter counts accesses for the LFU
+ * The two rules for updating a key's access data (AccessStampPolicy in key-access-stamps.ts): LfuCounter counts accesses for the LFU
  * policies, and Untouched leaves the data unchanged for CLIENT NO-TOUCH.
  */
 import type { World } from '../../../base/world.ts';
-import type { AccessClock, AccessStampPolicy } from './key-access.ts';
+import type { AccessClock, AccessStampPolicy } from './key-access-stamps.ts';
 
 /** The initial counter (LFU_INIT_VAL in Redis), which keeps new keys from being evicted first. */
 const INITIAL_COUNT = 5;

@@ -8,8 +8,8 @@ import { Dict } from '../../../base/structs/dict.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
 import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import type { StringPool } from '../../../base/structs/string-pool.ts';
+import { KeyExpiryIndex } from './key-expiry-index.ts';
 import type { SizeLimits } from './size-limits.ts';
-import { KeyExpiryIndex } from './timed-keys.ts';
 import type { MeasureOptions, ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
 

@@ -2,7 +2,7 @@
 import { copyFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Disk } from '../disk/disk.ts';
-import { runProcedureAsync } from '../disk/operation.ts';
+import { runProcedureAsync } from '../disk/disk-operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { AofDirectory } from './aof-directory.ts';
 import { type AofFileStatus, readAofFile } from './file/aof-file.ts';

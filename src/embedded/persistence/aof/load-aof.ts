@@ -7,14 +7,14 @@ import { retryWhileBusy } from '../../../base/busy-file.ts';
 import type { Core } from '../../core/core.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { MAGIC_LENGTH } from '../../rdb/rdb-format.ts';
+import { type DiskProcedure, perform } from '../disk/disk-operation.ts';
 import { InputFile } from '../disk/input-file.ts';
-import { type DiskProcedure, perform } from '../disk/operation.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
 import { DroppedTally } from '../load/dropped-data.ts';
 import { type ReadOptions, toRdbFileError } from '../load/rdb-input.ts';
+import { AofReplayer } from './aof-replayer.ts';
 import { readAofFile } from './file/aof-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
-import { AofReplayer } from './replay.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 

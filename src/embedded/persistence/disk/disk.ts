@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import * as files from 'node:fs/promises';
 import { retryWhileBusy, retryWhileBusyAsync } from '../../../base/busy-file.ts';
-import type { DiskOperation } from './operation.ts';
+import type { DiskOperation } from './disk-operation.ts';
 
 /** A file that is open for writing. */
 export interface OpenFile {

@@ -1,7 +1,7 @@
 /** A file that is read in chunks, either synchronously or asynchronously. */
 import { closeSync, fstatSync, openSync, read, readSync } from 'node:fs';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
-import type { DiskOperation } from './operation.ts';
+import type { DiskOperation } from './disk-operation.ts';
 
 export class InputFile {
   readonly size: number;

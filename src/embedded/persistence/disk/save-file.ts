@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import type { Disk, OpenFile } from './disk.ts';
-import { type DiskProcedure, perform } from './operation.ts';
+import { type DiskProcedure, perform } from './disk-operation.ts';
 
 /** The file is synced after this many bytes, so that the final sync is quick. */
 const SYNC_EVERY_BYTES = 8 * 2 ** 20;

@@ -12,7 +12,7 @@ import { realSetImmediate } from '../../../base/event-loop.ts';
 import { RdbParser, type RdbParserOptions, type RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { isGzip } from '../../rdb/file/foreign-file.ts';
 import { RdbFileError } from '../../rdb/file/rdb-file-error.ts';
-import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
 import { UnloadableContentError } from './dataset-loader.ts';
 
 /** The chunk size. Parsing one chunk takes a few milliseconds. */

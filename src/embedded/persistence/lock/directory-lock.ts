@@ -19,7 +19,7 @@ import { RealWorld, type World } from '../../../base/world.ts';
 import { DirectoryInUse } from '../disk/directory-in-use.ts';
 import { type Disk, realDisk } from '../disk/disk.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
-import { DirectoryClaim } from './claim.ts';
+import { DirectoryClaim } from './directory-claim.ts';
 import { hasLegacyOwner } from './liveness-socket.ts';
 import { entryPath, listClaimIds, RENEW_INTERVAL_MS } from './lock-files.ts';
 import { OtherOwner, type OtherOwnerState } from './other-owner.ts';

@@ -11,9 +11,9 @@ import { existsSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isBusy } from '../../../base/busy-file.ts';
 import { type AppendableFile, type Disk, isDiskFull, RealAppendableFile, realDisk } from '../disk/disk.ts';
-import type { DiskOperation } from '../disk/operation.ts';
+import type { DiskOperation } from '../disk/disk-operation.ts';
 import { TEMPORARY_FILE_PATTERN, temporaryPath } from '../disk/save-file.ts';
-import type { DirectoryClaim } from './claim.ts';
+import type { DirectoryClaim } from './directory-claim.ts';
 
 export function describeEviction(directory: string): string {
   return `this process no longer owns ${directory}: another one has taken it over, or its files were deleted`;

@@ -6,9 +6,9 @@
 import type { Core } from '../../core/core.ts';
 import { KeyWalk, type WalkedKey } from '../../keyspace/key-walk.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
-import type { ChunkSource, DatasetEncoder, LargeValueWriter } from './dataset-form.ts';
+import type { ChunkSource, DatasetEncoder, LargeValueWriter } from './dataset-encoder.ts';
 import { isLarge } from './large-rdb-value.ts';
-import { RdbEncoder } from './rdb-form.ts';
+import { RdbEncoder } from './rdb-encoder.ts';
 
 /** The largest chunk that `next` returns. */
 const MAX_CHUNK_BYTES = 256 * 1024;

@@ -3,7 +3,7 @@ import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import type { Disk } from '../disk/disk.ts';
-import { runProcedureAsync, runProcedureSync } from '../disk/operation.ts';
+import { runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import { DatasetWriter, type DatasetWriterOptions } from './dataset-writer.ts';
 

@@ -9,7 +9,7 @@ import {
   type VerifiedPayload,
   verifyPayload,
 } from '../../rdb/dump-payload.ts';
-import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
 import { RdbReader } from '../../rdb/rdb-reader.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
 import { readValue, SkippedValue } from '../../rdb/value/read-value.ts';

@@ -14,7 +14,7 @@
 import { nearestName } from '../../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
 import { type IntroducedIn, includesFeature } from '../../compat/release.ts';
-import type { BehavioursByName, Target, TargetBehaviour, TargetName } from './row.ts';
+import type { BehavioursByName, Target, TargetBehaviour, TargetName } from './target-types.ts';
 import { TARGETS } from './targets.ts';
 
 export const TARGET_NAMES = TARGETS.map(({ name }) => name);

@@ -1,5 +1,5 @@
 /** The table of targets and what each one rejects. To add a target, add a row here and its cases to the test. */
-import type { BehavioursByName, Evidence, Target, TargetBehaviour } from './row.ts';
+import type { BehavioursByName, Evidence, Target, TargetBehaviour } from './target-types.ts';
 
 const testedEvidence = (name: string): Evidence => ({ kind: 'tried', name, date: '2026-12' });
 const sourceCodeEvidence = (name: string, date: string): Evidence => ({ kind: 'source code', name, date });

@@ -4,7 +4,7 @@
  */
 import { type ByteString, toText } from '../../../base/bytes.ts';
 import { Crc64 } from '../crc64.ts';
-import { NeedMoreBytes, RdbCorruptionError } from '../rdb-damage.ts';
+import { NeedMoreBytes, RdbCorruptionError } from '../rdb-corruption-error.ts';
 import {
   FIRST_OPCODE,
   FIRST_VERSION_WITH_CHECKSUM,

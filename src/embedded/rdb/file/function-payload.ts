@@ -3,7 +3,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { BAD_DUMP_PAYLOAD } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { appendPayloadFooter, FOOTER_LENGTH, verifyPayload } from '../dump-payload.ts';
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 import { OPCODE } from '../rdb-format.ts';
 import { RdbReader } from '../rdb-reader.ts';
 import { type RdbDialect, REDIS_7_0 } from '../rdb-version.ts';

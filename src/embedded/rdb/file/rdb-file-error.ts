@@ -1,5 +1,5 @@
 /** RdbFileError is in its own file so that it can be imported without loading the RDB parser. */
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 /**
  * Thrown when an RDB file can't be loaded, for example because it is missing, corrupt or from a newer Redis. The

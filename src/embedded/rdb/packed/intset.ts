@@ -2,7 +2,7 @@
  * Intset, Redis's encoding for small sets of integers (intset.c): a u32 member width, a u32 member count, then the
  * sorted members.
  */
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const HEADER_BYTES = 8;
 const VALID_INTEGER_WIDTHS: ReadonlySet<number> = new Set([2, 4, 8]);

@@ -5,7 +5,7 @@
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { readLatin1 } from '../../../base/memory/latin1.ts';
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const HEADER_BYTES = 6;
 const END_MARKER = 0xff;

@@ -3,7 +3,7 @@
  * item, a u16 item count, the items, and 0xFF. Each item has the previous item's length, an encoding, and data.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const HEADER_BYTES = 10;
 const END_MARKER = 0xff;

@@ -3,7 +3,7 @@
  * length, the field, the value's length, the padding's length, the value and the padding. 0xFF ends the map.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { RdbCorruptionError } from '../rdb-damage.ts';
+import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const END_MARKER = 0xff;
 const LONG_LENGTH_MARKER = 0xfe;

@@ -14,7 +14,7 @@ import type { FailoverOptions, Replicas, SyncRequest } from '../../core/port/rep
 import type { LocalLink } from '../replica/local-link.ts';
 import { addressOf, type ReplicaInfo } from '../state/info.ts';
 import type { ResyncPosition } from '../stream/replication-stream.ts';
-import { AckWaiters, type WaitCondition, type WaitProgress } from './acknowledgements.ts';
+import { AckWaiters, type WaitCondition, type WaitProgress } from './ack-waiters.ts';
 import { type DemotableMaster, Failover } from './failover.ts';
 import { FullSync, type SyncSource } from './full-sync.ts';
 import { RemoteReplica } from './remote-replica.ts';

@@ -1,6 +1,6 @@
 /** Runs full syncs: sends one snapshot to all replicas that are waiting for one, and repeats while more are waiting. */
 import type { Core } from '../../core/core.ts';
-import { writeWithoutKeys } from '../../persistence/snapshot/rdb-form.ts';
+import { writeWithoutKeys } from '../../persistence/snapshot/rdb-encoder.ts';
 import { dialectForReplica } from '../../persistence/value/rdb-version.ts';
 import type { ReplicationStream } from '../stream/replication-stream.ts';
 import type { RemoteReplica } from './remote-replica.ts';

@@ -7,7 +7,7 @@ import type { Peer, Session } from '../../core/client/session.ts';
 import type { EffectGroup } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { StreamPosition } from '../../core/port/replication.ts';
-import type { StreamUnit } from '../stream/feed.ts';
+import type { StreamUnit } from '../stream/replication-feed.ts';
 import type { ReplicationStream, ResyncPosition } from '../stream/replication-stream.ts';
 import { Applier, DivergenceError } from './applier.ts';
 

@@ -8,7 +8,7 @@ import { SILENT_PEER } from '../../core/client/session.ts';
 import type { Core } from '../../core/core.ts';
 import type { ReplicaLink, ServerAddress } from '../../core/port/replication.ts';
 import type { LinkState, MasterSource } from '../state/master-source.ts';
-import type { LocalFollower, StreamUnit } from '../stream/feed.ts';
+import type { LocalFollower, StreamUnit } from '../stream/replication-feed.ts';
 import type { ReplicationStream, ResyncPosition } from '../stream/replication-stream.ts';
 import { StreamReader } from '../stream/stream-reader.ts';
 import type { Follower } from './follower.ts';

@@ -3,7 +3,7 @@ import type { Core } from '../../core/core.ts';
 import { DatasetLoader, UnloadableContentError } from '../../persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../persistence/load/dropped-data.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
-import { RdbCorruptionError } from '../../rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
 import type { TransferProgress } from '../state/master-source.ts';
 import type { SocketInput } from './socket-input.ts';
 

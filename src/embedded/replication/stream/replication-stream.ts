@@ -3,8 +3,8 @@
  * relays its master's stream.
  */
 import type { Core } from '../../core/core.ts';
-import { ReplicationFeed } from './feed.ts';
-import { ReplicationHistory } from './history.ts';
+import { ReplicationFeed } from './replication-feed.ts';
+import { ReplicationHistory } from './replication-history.ts';
 
 /** A position in a replication stream: a replication ID and an offset. */
 export interface ResyncPosition {

@@ -6,7 +6,7 @@ import type { Effect } from '../../core/command/effect.ts';
 import { ANY_DATABASE } from '../../wire/command-stream.ts';
 import { RequestDecoder } from '../../wire/decoder.ts';
 import { NameTable } from '../../wire/name-table.ts';
-import type { StreamUnit } from './feed.ts';
+import type { StreamUnit } from './replication-feed.ts';
 
 const EMPTY_NAME_TABLE = new NameTable<never>(new Map());
 

@@ -5,7 +5,7 @@ import { type LuaFunction, type LuaValue, type LuaVm, NONE } from '../../../vm/i
 import { Random, type RandomState } from '../../../vm/stdlib/random.ts';
 import { type LuaHook, setHook } from '../../../vm/trace/hook.ts';
 import { HANDLER_CHUNK } from '../error-object.ts';
-import { parseLibraryShebang } from '../function/library-head.ts';
+import { parseLibraryShebang } from '../function/library-shebang.ts';
 import { makeRegisterFunction, type RegisteredFunctions } from '../function/register.ts';
 import type { ScriptHost } from '../host.ts';
 import { logMembers, type RunState, redisLibrary, sha1Hex } from '../redis-library.ts';

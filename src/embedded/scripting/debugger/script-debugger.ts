@@ -11,12 +11,12 @@ import { Debuggee } from './debuggee.ts';
 import { callCommand, catchAsEvaluation, type Evaluation, stripPosition } from './evaluate.ts';
 import { Expression } from './expression.ts';
 import { checkExpression, findSyntaxError, mayBeInScope } from './expression-check.ts';
+import { formatDebugReply } from './format-reply.ts';
+import { formatValue, LUA_STYLE } from './format-value.ts';
 import { type Direction, Navigator, type StepKind, type StopReason } from './navigator.ts';
 import type { Program } from './program.ts';
 import type { DebugData, RecordedCall, Write } from './replay.ts';
-import { formatDebugReply } from './reply-text.ts';
 import { callStackOf } from './stack.ts';
-import { formatValue, LUA_STYLE } from './value-text.ts';
 import type { WritePredicate } from './watch.ts';
 
 /** Time limit for code that the user enters at a pause. */

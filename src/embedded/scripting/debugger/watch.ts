@@ -3,8 +3,8 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { Debuggee, LineEvent } from './debuggee.ts';
 import { catchAsEvaluation, type Evaluation } from './evaluate.ts';
 import { Expression } from './expression.ts';
+import { formatValue, LUA_STYLE } from './format-value.ts';
 import type { RecordedCall } from './replay.ts';
-import { formatValue, LUA_STYLE } from './value-text.ts';
 
 /** Whether a command writes to `key`, or to anything if `key` is omitted. */
 export type WritePredicate = (argv: RecordedCall['argv'], key?: ByteString) => boolean;

@@ -19,7 +19,7 @@ import { errorValueToMessage, redisApiError } from '../script-error.ts';
 import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import type { LibraryFunction } from './library.ts';
 import { makeRegisterFunction, type RegisteredFunctions } from './register.ts';
-import { builtinsOf, keepsState } from './state.ts';
+import { builtinsOf, keepsState } from './stateful-check.ts';
 
 /** Chunk name of libraries, which appears in error messages. */
 const LIBRARY_CHUNK = '@user_function';

@@ -6,7 +6,7 @@ import { type LuaFunction, LuaTable, type LuaValue, NONE } from '../../../vm/ind
 import { findScriptFlag, SCRIPT_FLAGS, type ScriptFlag } from '../flag.ts';
 import { redisApiError } from '../script-error.ts';
 import type { LibraryFunction } from './library.ts';
-import { BAD_NAME_MESSAGE, isValidName } from './library-head.ts';
+import { BAD_NAME_MESSAGE, isValidName } from './library-shebang.ts';
 
 /** The functions that the library being loaded has registered so far, by name. */
 export type RegisteredFunctions = Map<ByteString, RegisteredFunction>;

@@ -10,7 +10,7 @@ import { type Argv, arg, type Command } from '../../core/command/command.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Monitor, MonitorSettings } from '../monitor/monitor.ts';
 import { formatAddress } from '../network.ts';
-import { baseSpec, NO_SUCH_MASTER } from './row.ts';
+import { baseSpec, NO_SUCH_MASTER } from './base-spec.ts';
 
 const DUPLICATE_MASTER = new ErrorReply('ERR Duplicate master name.');
 const INVALID_ADDRESS = new ErrorReply('ERR Invalid IP address or hostname specified');

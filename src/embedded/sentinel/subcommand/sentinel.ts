@@ -5,9 +5,9 @@ import type { Command } from '../../core/command/command.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import { baseSpec, NO_SUCH_MASTER } from './base-spec.ts';
 import { configurationCommands } from './configure.ts';
 import { describeMaster, describeReplica, describeSentinel } from './describe.ts';
-import { baseSpec, NO_SUCH_MASTER } from './row.ts';
 
 const NO_GOOD_REPLICA = new ErrorReply('NOGOODSLAVE No suitable replica to promote');
 

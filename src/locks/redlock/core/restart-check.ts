@@ -9,7 +9,7 @@ import type { Instance, Script } from '../../../client/instance.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
 import { evaluate } from './call.ts';
 import { witnessKey } from './key.ts';
-import { SuspectNodeTracker } from './suspicions.ts';
+import { SuspectNodeTracker } from './suspect-node-tracker.ts';
 import { driftMs } from './validity.ts';
 import { unexpectedReplyError } from './vote.ts';
 
@@ -79,7 +79,7 @@ export interface CheckResult extends Pick<LastCheck, 'id' | 'since'> {
   readonly availableDetections: string;
   readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
-  /** See suspicions.ts. */
+  /** See suspect-node-tracker.ts. */
   readonly term: string;
   readonly epoch: number;
   /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */

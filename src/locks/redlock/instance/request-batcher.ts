@@ -14,7 +14,7 @@ import {
   type CallPrefix,
   layoutArgsOf,
   type PrefixesByDetection,
-} from '../core/call-head.ts';
+} from '../core/call-prefix.ts';
 import { type KeyLayout, restartRecordKey, SlotRecords } from '../core/key.ts';
 import { parseAnswers } from '../core/reply.ts';
 import type { CallArguments, Request } from '../core/request.ts';
@@ -22,8 +22,8 @@ import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/rest
 import type { Scripts } from '../core/script.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { EndOfTick } from './end-of-tick.ts';
-import { RequestMerger } from './joiner.ts';
 import { ReleaseRetries } from './release-retries.ts';
+import { RequestMerger } from './request-merger.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
 /** The maximum number of requests in one script call. Each takes about 10 µs of the server's time. */

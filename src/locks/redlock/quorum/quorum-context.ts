@@ -2,19 +2,19 @@
 
 import type { Instance } from '../../../client/instance.ts';
 import type { RoundSafeguards } from '../core/ballot.ts';
-import { createCallPrefixes } from '../core/call-head.ts';
+import { createCallPrefixes } from '../core/call-prefix.ts';
 import type { KeyLayout } from '../core/key.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
 import { FAILOVER_OVERLAP_MS, policyOf, type RestartPolicy } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
 import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTick } from '../instance/end-of-tick.ts';
-import { RequestMerger } from '../instance/joiner.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
+import { RequestMerger } from '../instance/request-merger.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
-import { InstanceSelector } from './first-asked.ts';
+import { InstanceSelector } from './instance-selector.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from './option.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */

@@ -5,7 +5,7 @@
  *
  * A caller that wants several resources gets its turn for all of them at once, because holding one while waiting for
  * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may. After a
- * few times, it leaves this queue and competes in Redis, where it can reserve its resources (see kind/gather.ts).
+ * few times, it leaves this queue and competes in Redis, where it can reserve its resources (see kind/multi-resource.ts).
  *
  * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
  * as many times as there were waiters when this process got it. Then the process yields once.

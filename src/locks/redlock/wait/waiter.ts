@@ -7,7 +7,7 @@ import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { ResourceKeys } from '../core/key.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { inboxOf, QueueEntry } from './queue-place.ts';
+import { inboxOf, QueueEntry } from './queue-entry.ts';
 import type { ReleaseFeed, Subscription } from './release-feed.ts';
 import type { Waker } from './sleep.ts';
 

@@ -4,9 +4,9 @@
  */
 import { isAbsolute, join } from 'node:path';
 import type { Disposable, Memento, TextEditor, Uri } from 'vscode';
-import type { VsCodeApi } from './code.ts';
 import { findTidelock } from './installed-tidelock.ts';
 import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
+import type { VsCodeApi } from './vscode-api.ts';
 
 /** The default path of the coverage report, relative to the workspace folder. */
 const REPORT_PATH = 'coverage/lua/lcov.info';

@@ -3,8 +3,8 @@
  * user is told so as soon as they open a Redis script.
  */
 import type { Disposable, TextDocument } from 'vscode';
-import type { NotifyOnce, VsCodeApi } from './code.ts';
 import { findTidelock, hasSubcommand } from './installed-tidelock.ts';
+import type { NotifyOnce, VsCodeApi } from './vscode-api.ts';
 
 export interface Client {
   start(): Promise<void>;

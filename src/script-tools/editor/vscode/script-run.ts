@@ -4,9 +4,9 @@ import type { DebugConfiguration, DebugSession, Disposable, Memento, WorkspaceFo
 import { splitArguments } from '../../../base/split-arguments.ts';
 import { parseScriptSelector } from '../../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import type { VsCodeApi } from './code.ts';
 import { findTidelock, RUN_AS_NODE_ENV } from './installed-tidelock.ts';
 import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
+import type { VsCodeApi } from './vscode-api.ts';
 
 const DEBUG_TYPE = 'tidelock';
 

@@ -6,7 +6,7 @@
 
 import { isSame, textOf } from '../syntax/request.ts';
 import type { BinaryOperation, Call, Expression } from '../syntax/tree.ts';
-import { calledName } from '../syntax/variable-use.ts';
+import { calledName } from '../syntax/tree-index.ts';
 import { walk } from '../syntax/walk.ts';
 
 interface ClassifiedTests {

@@ -18,11 +18,11 @@ import { reportWrongArgument } from '../rule/type-error.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
 import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
-import { findPossiblyEmptyArrays } from '../syntax/built-array.ts';
 import { constantInitializer } from '../syntax/json.ts';
+import { findPossiblyEmptyArrays } from '../syntax/possibly-empty-array.ts';
 import { areDifferentKeys, isRequest, type Request, requestIn } from '../syntax/request.ts';
 import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts';
-import { calledName, TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, TreeIndex } from '../syntax/tree-index.ts';
 import type { AncestorNode } from '../syntax/walk.ts';
 
 /** The maximum number of variables and calls to follow when tracing a command name back to a constant. */

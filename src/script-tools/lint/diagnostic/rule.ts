@@ -2,7 +2,7 @@
  * Types and helpers that all rules share. Each rule has a file in `src/script-tools/lint/rule` with its description, check, messages
  * and fix, and a row in `src/script-tools/lint/rule-table.ts`.
  */
-import type { AddedFeature, TargetBehaviour } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature, TargetBehaviour } from '../../../embedded/portable/target/target-types.ts';
 import type { Fix } from './fix.ts';
 
 /**

@@ -8,8 +8,8 @@ import {
   type Release,
   type Version,
 } from '../../../embedded/compat/release.ts';
-import type { Target as Service } from '../../../embedded/portable/target/row.ts';
 import { findTarget, unknownTargetMessage } from '../../../embedded/portable/target/target.ts';
+import type { Target as Service } from '../../../embedded/portable/target/target-types.ts';
 
 export interface Target {
   /** The display name, such as `Redis 7.2`. */

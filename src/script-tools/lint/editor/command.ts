@@ -4,9 +4,9 @@ import { commandTable } from '../../../embedded/commands/table.ts';
 import { type Command, FLAGS } from '../../../embedded/core/command/command.ts';
 import { resolveSubcommand } from '../../../embedded/core/command/request.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { formatType, formatUnionType } from '../value/format-type.ts';
 import { inferReply, possibleRepliesOf, scanReplyOf } from '../value/reply.ts';
 import { isOptional, optionsAfter } from '../value/syntax-match.ts';
-import { formatType, formatUnionType } from '../value/type-text.ts';
 import { UNKNOWN } from '../value/value.ts';
 
 /** The arguments of a `redis.call`, starting with the command name. Non-constant arguments are undefined. */

@@ -2,13 +2,13 @@
  * Finds code that works in Redis's Lua 5.1, but fails or gives another result in Lua 5.4, which Dragonfly runs. The tests
  * run each kind in both interpreters. Dragonfly restores `unpack`, `table.getn` and `table.foreach`, so they are left out.
  */
-import type { TargetBehaviour } from '../../../embedded/portable/target/row.ts';
+import type { TargetBehaviour } from '../../../embedded/portable/target/target-types.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
-import { calledName } from '../syntax/variable-use.ts';
+import { calledName } from '../syntax/tree-index.ts';
 import { walk } from '../syntax/walk.ts';
 import { TYPE, type Value } from '../value/value.ts';
-import type { Script } from './services.ts';
+import type { Script } from './portability-context.ts';
 
 export interface Difference {
   readonly at: number;

@@ -1,5 +1,9 @@
 /** Formats how the `--target` services respond to something in a script, for use in a diagnostic. */
-import type { AddedFeature, Target, TargetBehaviour } from '../../../embedded/portable/target/row.ts';
+import type {
+  AddedFeature,
+  Target,
+  TargetBehaviour,
+} from '../../../embedded/portable/target/target-types.ts';
 
 export interface TargetResponse {
   readonly target: Target;

@@ -6,7 +6,7 @@ import type { Command } from '../../../embedded/core/command/command.ts';
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { warning } from '../diagnostic/rule.ts';
 import type { Difference } from '../portable/lua-54.ts';
-import type { PortabilityContext } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/portability-context.ts';
 import { describeResponses, type PortabilityProblem } from '../portable/target-response.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';

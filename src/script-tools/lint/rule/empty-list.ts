@@ -3,9 +3,9 @@ import { commandTable } from '../../../embedded/commands/table.ts';
 import { type Command, fitsArity } from '../../../embedded/core/command/command.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
-import type { PossiblyEmptyArray } from '../syntax/built-array.ts';
+import type { PossiblyEmptyArray } from '../syntax/possibly-empty-array.ts';
 import { isRequest, requestIn } from '../syntax/request.ts';
-import type { TreeIndex } from '../syntax/variable-use.ts';
+import type { TreeIndex } from '../syntax/tree-index.ts';
 
 export const EMPTY_LIST = warning(
   '`unpack` of an array that may be empty, which leaves the command with too few arguments',

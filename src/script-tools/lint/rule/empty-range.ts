@@ -14,7 +14,7 @@ import {
 } from '../syntax/request.ts';
 import { hasWord } from '../syntax/split-name.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
-import { calledName } from '../syntax/variable-use.ts';
+import { calledName } from '../syntax/tree-index.ts';
 
 export const EMPTY_RANGE = warning(
   'a range with its bounds reversed, such as `ZREVRANGEBYSCORE key -inf +inf`',

@@ -1,7 +1,7 @@
 /** Checks the `#!lua` line with the server's own parser. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { parseLibraryShebang } from '../../../embedded/scripting/function/library-head.ts';
+import { parseLibraryShebang } from '../../../embedded/scripting/function/library-shebang.ts';
 import { hasShebang, parseShebang } from '../../../embedded/scripting/shebang.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
 

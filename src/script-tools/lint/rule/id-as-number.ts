@@ -6,7 +6,7 @@ import { type Report, warning } from '../diagnostic/rule.ts';
 import { isDecodedField, isJsonDecodeCall, isJsonEncoded, lastFieldName } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Call, Expression, Name, Variable } from '../syntax/tree.ts';
-import { calledName, type TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, type TreeIndex } from '../syntax/tree-index.ts';
 
 export const ID_AS_NUMBER = warning('an ID converted to a number and back, which keeps only 15 digits');
 

@@ -9,7 +9,7 @@ import {
 } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
 import type { BinaryOperation, Call, Expression } from '../syntax/tree.ts';
-import { calledName, memberName, type TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, memberName, type TreeIndex } from '../syntax/tree-index.ts';
 import { type AncestorNode, walk } from '../syntax/walk.ts';
 
 export const JSON_NULL = optional(

@@ -4,7 +4,7 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { FunctionRegistry } from '../../../embedded/scripting/function/functions.ts';
+import { FunctionRegistry } from '../../../embedded/scripting/function/function-registry.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import type { LineIndex } from '../diagnostic/position.ts';
 import { error, type Report } from '../diagnostic/rule.ts';

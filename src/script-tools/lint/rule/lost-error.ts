@@ -7,7 +7,7 @@ import { mayWrite } from '../../../embedded/core/command/request.ts';
 import { type Report, warning } from '../diagnostic/rule.ts';
 import { isRequest, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Call, Expression, Variable } from '../syntax/tree.ts';
-import { calledName, type TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, type TreeIndex } from '../syntax/tree-index.ts';
 
 export const LOST_ERROR = warning('an error from `pcall` or `redis.pcall` that is never checked');
 

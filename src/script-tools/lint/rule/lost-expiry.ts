@@ -9,7 +9,7 @@ import {
 } from '../syntax/branch.ts';
 import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Block, Expression } from '../syntax/tree.ts';
-import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/tree-index.ts';
 
 export const LOST_EXPIRY = warning('a SET that removes a TTL which the script has set or read');
 

@@ -1,11 +1,11 @@
 /** Finds rate limit counters and locks that never expire. */
 import { type Report, warning } from '../diagnostic/rule.ts';
 import { constantInitializer, lastFieldName } from '../syntax/json.ts';
-import { isKeyKnownToExist } from '../syntax/presence.ts';
+import { isKeyKnownToExist } from '../syntax/key-existence.ts';
 import { areDifferentKeys, isRequest, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import { hasWord } from '../syntax/split-name.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
-import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/variable-use.ts';
+import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/tree-index.ts';
 import { setsTtl } from './lost-expiry.ts';
 
 export const NO_EXPIRY = warning(

@@ -4,10 +4,10 @@
  */
 import { optional, type Report } from '../diagnostic/rule.ts';
 import { areMutuallyExclusive, enclosingBranches } from '../syntax/branch.ts';
-import { isKeyKnownToExist } from '../syntax/presence.ts';
+import { isKeyKnownToExist } from '../syntax/key-existence.ts';
 import { isSame, type Request, resolveVariable, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
-import type { TreeIndex } from '../syntax/variable-use.ts';
+import type { TreeIndex } from '../syntax/tree-index.ts';
 import { KEY_REMOVING_COMMANDS, omitsTtlOnPurpose, setsTtl } from './lost-expiry.ts';
 
 export const PERSISTENT_KEY = optional(

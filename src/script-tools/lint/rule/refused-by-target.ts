@@ -8,18 +8,18 @@ import type { Command } from '../../../embedded/core/command/command.ts';
 import { mayWrite } from '../../../embedded/core/command/request.ts';
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { worstOf } from '../../../embedded/portable/predict-response.ts';
-import type { AddedFeature, PortabilityRule } from '../../../embedded/portable/target/row.ts';
 import {
   addedFeatureRestriction,
   commandRestriction,
   flagRestriction,
   memberRestriction,
 } from '../../../embedded/portable/target/target.ts';
+import type { AddedFeature, PortabilityRule } from '../../../embedded/portable/target/target-types.ts';
 import { rulesTriggeredByCommand } from '../../../embedded/portable/triggered-rules.ts';
 import { hasShebang } from '../../../embedded/scripting/shebang.ts';
 import { error } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
-import type { PortabilityContext } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/portability-context.ts';
 import { describeResponses, failsOnAny, type PortabilityProblem } from '../portable/target-response.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
 import { reportDifference } from './differs-on-target.ts';

@@ -5,7 +5,7 @@
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { error } from '../diagnostic/rule.ts';
 import { ComputedKeys } from '../portable/computed-key.ts';
-import type { PortabilityContext } from '../portable/services.ts';
+import type { PortabilityContext } from '../portable/portability-context.ts';
 import { describeResponses, failsOnAny } from '../portable/target-response.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { Expression, Variable } from '../syntax/tree.ts';

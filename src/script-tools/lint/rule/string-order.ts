@@ -8,7 +8,7 @@ import { type Report, warning } from '../diagnostic/rule.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { textOf } from '../syntax/request.ts';
 import type { BinaryOperation, Expression } from '../syntax/tree.ts';
-import { calledName } from '../syntax/variable-use.ts';
+import { calledName } from '../syntax/tree-index.ts';
 import { FALSY, TYPE, typeName, type Value } from '../value/value.ts';
 
 export const STRING_ORDER = warning(

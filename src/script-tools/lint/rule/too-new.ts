@@ -2,7 +2,7 @@
 import { type IntroducedIn, includesFeature, type Release } from '../../../embedded/compat/release.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
-import type { AddedFeature } from '../../../embedded/portable/target/row.ts';
+import type { AddedFeature } from '../../../embedded/portable/target/target-types.ts';
 import { error, type Report } from '../diagnostic/rule.ts';
 import { describeSinceVersions, type Target } from '../diagnostic/target.ts';
 import { displayName } from '../diagnostic/usage.ts';

@@ -5,7 +5,7 @@ import { type Report, warning } from '../diagnostic/rule.ts';
 import { findArgumentRoles, UNKNOWN_ARGUMENT } from '../syntax/argument-role.ts';
 import { type Request, resolveVariable } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
-import type { TreeIndex } from '../syntax/variable-use.ts';
+import type { TreeIndex } from '../syntax/tree-index.ts';
 import { type ArgumentValues, findMismatch } from '../value/syntax-match.ts';
 
 export const VALUE_IN_KEYS = warning(

@@ -1,6 +1,6 @@
 /** Finds the `if` branches that enclose a node, and what their conditions imply. */
 import type { Block, Call, Expression, If, Statement } from './tree.ts';
-import { calledName, type TreeIndex } from './variable-use.ts';
+import { calledName, type TreeIndex } from './tree-index.ts';
 import type { AncestorNode } from './walk.ts';
 
 export interface Branch {

@@ -1,6 +1,6 @@
 /** Finds the values in a syntax tree that are decoded from JSON or encoded to it. */
 import type { Call, Expression, Name, Variable } from './tree.ts';
-import { calledName, memberName, type TreeIndex } from './variable-use.ts';
+import { calledName, memberName, type TreeIndex } from './tree-index.ts';
 import type { AncestorNode } from './walk.ts';
 
 export const isJsonDecodeCall = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';

@@ -1,7 +1,7 @@
 /** Finds requests in a syntax tree. A request is a `redis.call` or `redis.pcall` whose command name is a constant. */
 
 import type { Call, Expression } from './tree.ts';
-import { calledName } from './variable-use.ts';
+import { calledName } from './tree-index.ts';
 
 export interface Request {
   /** The command name, in lower case. */

@@ -9,7 +9,7 @@ import {
   parseReplyNotation,
   type ReplyCase,
   type ReplyShape,
-} from '../../../embedded/core/command/reply-form.ts';
+} from '../../../embedded/core/command/reply-shape.ts';
 import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
 import { isSame } from '../syntax/request.ts';
 import type { CallArguments } from './call-argument.ts';

@@ -5,12 +5,12 @@
 
 import { EXAMPLES } from '../example/all.ts';
 import type { FromWorker, Input, KeyList, Project, Run, StepState, Timing } from '../protocol.ts';
-import { decodeLink, encodeLink } from './address.ts';
 import { ClientPanel } from './client-panel.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
 import { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
+import { decodeLink, encodeLink } from './link.ts';
 import { renderCommands, renderCurrentStep, renderData, revealReply, showPreview } from './outcome.ts';
 import { buildOfflinePage } from './saved-page.ts';
 import { ScriptMenu } from './script-menu.ts';

@@ -9,7 +9,7 @@ import { splitArguments } from '../../../base/split-arguments.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type Session, SILENT_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import { formatReply, toResp2Reply } from '../../../embedded/wire/reply-text.ts';
+import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
 import type { Input, KeyList } from '../protocol.ts';
 import { helpText } from './help.ts';
 import { requestsOf } from './request.ts';

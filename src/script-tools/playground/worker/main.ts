@@ -1,8 +1,8 @@
 /** The web worker's entry point, which handles the page's messages. A new run cancels the previous one. */
 import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Completions, FromWorker, HelpRequest, HoverInfo, Input, ToWorker } from '../protocol.ts';
-import { EditorAssistant } from './assistant.ts';
 import { ConsoleClients } from './client.ts';
+import { EditorAssistant } from './editor-assistant.ts';
 import { Workbench } from './workbench.ts';
 
 /** The part of the worker's global scope that we use. This file is compiled without the DOM types. */

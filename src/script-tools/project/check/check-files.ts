@@ -23,6 +23,7 @@ import {
 } from '../file/read-text.ts';
 import type { FoundFile } from '../find-scripts.ts';
 import type { Linters } from './config-file.ts';
+import type { EnclosingProject } from './enclosing-project.ts';
 import { type FileDiagnostic, toFileDiagnostic } from './file-diagnostic.ts';
 import {
   declaredAtTop,
@@ -41,7 +42,6 @@ import {
 } from './redis-lua.ts';
 import { findRelatedSources } from './related-sources.ts';
 import { SourceLinter } from './source-diagnostics.ts';
-import type { EnclosingProject } from './surroundings.ts';
 
 export interface CheckResult {
   /** Includes a `not-checked` diagnostic for every script that was skipped. */

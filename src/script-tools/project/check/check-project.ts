@@ -7,8 +7,8 @@ import { readText } from '../file/read-text.ts';
 import { findScripts } from '../find-scripts.ts';
 import { checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
+import { findEnclosingProject } from './enclosing-project.ts';
 import type { FileDiagnostic } from './file-diagnostic.ts';
-import { findEnclosingProject } from './surroundings.ts';
 
 /**
  * Options for `lintProject`. They override the settings in `tidelock.lint.json`, except that `globals` are added to the

@@ -16,7 +16,7 @@ import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
 import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
-import { calledName, memberName } from '../../lint/syntax/variable-use.ts';
+import { calledName, memberName } from '../../lint/syntax/tree-index.ts';
 
 /** Template syntax, as in ERB and Jinja. */
 const TEMPLATE_SYNTAX_PATTERN = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;

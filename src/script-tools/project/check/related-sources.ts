@@ -2,7 +2,7 @@
 import { basename, resolve } from 'node:path';
 import { SourceModule, SourceModules } from '../embedded/source-file.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
-import { escapeName } from './surroundings.ts';
+import { escapeName } from './enclosing-project.ts';
 
 const IMPORT_PATTERN = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
 

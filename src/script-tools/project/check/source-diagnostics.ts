@@ -8,7 +8,7 @@ import type { Diagnostic, ScriptLinter } from '../../lint/lint.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { PLACEHOLDER_NAME, placeholderCode } from '../../lint/syntax/placeholder.ts';
-import { type AssembledScript, assemble } from '../embedded/assembled.ts';
+import { type AssembledScript, assemble } from '../embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
 import type { SourceModules } from '../embedded/source-file.ts';
 import type { DynamicFragment, Fragment, SourceFile } from '../embedded/text.ts';

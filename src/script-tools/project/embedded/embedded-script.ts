@@ -6,9 +6,9 @@
 import { bytes, fromText } from '../../../base/bytes.ts';
 import type { ExpandedScript, Origin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
-import { type AssembledScript, assemble, type PlaceholderFiller } from './assembled.ts';
+import { type AssembledScript, assemble, type PlaceholderFiller } from './assembled-script.ts';
 import { looksLikeLua } from './lua-text.ts';
-import { evaluateExactly, isAppended, type ScriptCandidate } from './script-text.ts';
+import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
 import type { SourceModules } from './source-file.ts';
 import type { DynamicFragment, Fragment } from './text.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Decides whether a variable is certain to still have the value in its declaration. The evaluator in constant.ts works
+ * Decides whether a variable is certain to still have the value in its declaration. The evaluator in constant-evaluator.ts works
  * on tokens and doesn't track parameters or mutation, so these checks are conservative: when in doubt, they treat a
  * value as unknown.
  */

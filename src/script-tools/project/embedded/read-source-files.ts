@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
 import { languageOf } from './host-language.ts';
-import { createScriptFinder } from './script-text.ts';
+import { createScriptFinder } from './script-candidate.ts';
 import { SourceModule, type SourceModules } from './source-file.ts';
 
 /** Whether a file is application source code, judging by its extension. */

@@ -5,9 +5,9 @@ import type { Edit, Fix } from '../../lint/diagnostic/fix.ts';
 import type { Severity } from '../../lint/diagnostic/rule.ts';
 import { checkOneFile, endColumnOf } from '../check/check-one-file.ts';
 import { CONFIG_FILE_NAME, Linters } from '../check/config-file.ts';
+import { type EnclosingProject, findEnclosingProject } from '../check/enclosing-project.ts';
 import type { FileDiagnostic } from '../check/file-diagnostic.ts';
 import { LuaIndex } from '../check/lua-index.ts';
-import { type EnclosingProject, findEnclosingProject } from '../check/surroundings.ts';
 import { isSourceFile } from '../embedded/read-source-files.ts';
 import { type FilePlace, SourceFile } from '../embedded/text.ts';
 

@@ -3,7 +3,7 @@
  * is only required if the script certainly fails without it.
  */
 import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
-import { calledName } from '../../lint/syntax/variable-use.ts';
+import { calledName } from '../../lint/syntax/tree-index.ts';
 import { walk } from '../../lint/syntax/walk.ts';
 import type { ParameterUses } from './infer.ts';
 

@@ -6,7 +6,7 @@
  * it runs again without that assumption.
  */
 import type { Block, Expression, Index, Variable } from '../../lint/syntax/tree.ts';
-import { calledName } from '../../lint/syntax/variable-use.ts';
+import { calledName } from '../../lint/syntax/tree-index.ts';
 import { elementOf } from '../../lint/value/builtin.ts';
 import {
   ANY,

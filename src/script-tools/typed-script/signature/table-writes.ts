@@ -3,7 +3,7 @@
  * it ignores the order of statements, and doesn't tell a table's fields apart.
  */
 import type { Block, Call, Expression, FunctionBody, Variable } from '../../lint/syntax/tree.ts';
-import { calledName, TreeIndex } from '../../lint/syntax/variable-use.ts';
+import { calledName, TreeIndex } from '../../lint/syntax/tree-index.ts';
 import type { AncestorNode } from '../../lint/syntax/walk.ts';
 
 /** The origin of a table or function: the expression that creates it, KEYS, ARGV, or a library function's parameter. */

@@ -3,13 +3,15 @@
  * outside them. Only the history is needed, so stored runs can be checked too.
  */
 import type { History } from '../history/history.ts';
-import { AssumptionChecker, type Breach } from './budget.ts';
+import { AssumptionChecker, type Breach } from './assumption-checker.ts';
 import { type RunFacts, readFacts } from './facts/run-facts.ts';
 import { bypassChecker } from './guarantee/bypass.ts';
 import { cleanChecker } from './guarantee/clean.ts';
 import { deadlineChecker } from './guarantee/deadline.ts';
 import { exclusionChecker } from './guarantee/exclusion.ts';
 import { failoverChecker } from './guarantee/failover.ts';
+import { fencingTokenChecker } from './guarantee/fencing-token.ts';
+import { lossNotificationChecker } from './guarantee/loss-notification.ts';
 import { lostUpdateChecker } from './guarantee/lost-update.ts';
 import { oncePerPeriodChecker, oneAdopterChecker } from './guarantee/once.ts';
 import { orphanKeyChecker } from './guarantee/orphan.ts';
@@ -17,8 +19,6 @@ import { permitsChecker } from './guarantee/permit.ts';
 import { progressChecker } from './guarantee/progress.ts';
 import { readersWritersChecker } from './guarantee/read-write.ts';
 import { settlementChecker } from './guarantee/settle.ts';
-import { fencingTokenChecker } from './guarantee/token.ts';
-import { lossNotificationChecker } from './guarantee/told.ts';
 import { type Checker, type GuaranteeName, MAX_VIOLATIONS, type Violation } from './guarantee/violation.ts';
 import { checkMutexLinearizability, LINEARIZABILITY_DESCRIPTION } from './linear/linearizable.ts';
 

@@ -5,7 +5,7 @@
 
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { CLIENT_COLOUR_COUNT } from '../../../base/markup/theme.ts';
-import { formatDuration } from '../history/instant.ts';
+import { formatDuration } from '../history/format-time.ts';
 import { spreadOut } from './badge.ts';
 import {
   barGeometryOf,

@@ -1,6 +1,6 @@
 /** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
 import { describeAssumptions, type GuaranteeName } from '../check/guarantee/violation.ts';
-import { replaceIdsWithNames } from '../story/name.ts';
+import { replaceIdsWithNames } from '../story/display-name.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
 /** Explains the words in the cells. */

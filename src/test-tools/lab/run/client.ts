@@ -10,8 +10,8 @@ import type { NewClientEvent, Recorder, Sender } from '../history/recorder.ts';
 import type { DriftingClock } from '../world/drifting-clock.ts';
 import type { Machine } from '../world/machine.ts';
 import type { SeededRandom } from '../world/random.ts';
+import { CriticalSection } from './critical-section.ts';
 import type { FencedStore } from './fenced-store.ts';
-import { CriticalSection } from './holding.ts';
 import type { CompletePlan } from './plan.ts';
 import {
   NotGranted,
@@ -19,7 +19,7 @@ import {
   type UsingFunction,
   wrapElectAsUsing,
   wrapRunOnceAsUsing,
-} from './service.ts';
+} from './using-wrappers.ts';
 
 export interface ClientContext {
   readonly recorder: Recorder;

@@ -19,16 +19,16 @@ import { BusyLoop } from '../world/busy-loop.ts';
 import { createClocks, Machine } from '../world/machine.ts';
 import { SeededRandom } from '../world/random.ts';
 import { watchForRealTime } from '../world/real-time-watch.ts';
+import { type RunTimelineOptions, runTimeline } from '../world/run-timeline.ts';
 import { checkRuntime } from '../world/runtime.ts';
 import { isTimeoutError } from '../world/time-limit.ts';
 import { Timeline, type UncaughtErrorKind } from '../world/timeline.ts';
-import { type RunTimelineOptions, runTimeline } from '../world/turn.ts';
 import { Client } from './client.ts';
 import { scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
-import type { TransferTicket } from './service.ts';
 import { startLibrary } from './start-library.ts';
+import type { TransferTicket } from './using-wrappers.ts';
 
 /** Options for {@link run}. */
 export interface RunRequest {

@@ -13,8 +13,8 @@ import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
 import { directoryOf, type PackageOptions, run } from '../run/run.ts';
+import type { Replay } from './replay-token.ts';
 import { requestOf } from './search.ts';
-import type { Replay } from './token.ts';
 
 /** Options for {@link explore}. */
 export interface ExploreOptions {

@@ -12,9 +12,9 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import type { Plan } from '../run/plan.ts';
 import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
+import { type CompleteReplay, type Replay, writeToken } from './replay-token.ts';
 import { SetUpCheck } from './set-up-check.ts';
 import { shrink } from './shrink.ts';
-import { type CompleteReplay, type Replay, writeToken } from './token.ts';
 
 /** Options for {@link search}. Set `seeds`, `seconds` or both: the search stops at the first limit that it reaches. */
 export interface SearchOptions {

@@ -2,9 +2,9 @@
 import { isMisbehaviour } from '../check/guarantee/clean.ts';
 import type { GuaranteeName, Violation } from '../check/guarantee/violation.ts';
 import type { LabEvent } from '../history/event.ts';
-import { formatDuration } from '../history/instant.ts';
-import { capitalize, displayName } from './name.ts';
-import { clientOf, describeEvent } from './sentence.ts';
+import { formatDuration } from '../history/format-time.ts';
+import { clientOf, describeEvent } from './describe-event.ts';
+import { capitalize, displayName } from './display-name.ts';
 
 interface HeadlineParams {
   /** The clients involved, in the order of `Violation.locks`. */

@@ -7,9 +7,9 @@ import type { CheckedViolation, Verdict } from '../check/check-run.ts';
 import { describeAssumptions } from '../check/guarantee/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
+import { describeEvent, isMessage } from './describe-event.ts';
+import { replaceIdsWithNames } from './display-name.ts';
 import { formatSeconds } from './duration.ts';
-import { replaceIdsWithNames } from './name.ts';
-import { describeEvent, isMessage } from './sentence.ts';
 
 /** The default limit for the number of events in a story. */
 const MAX_LINES = 200;

@@ -7,12 +7,12 @@ import type { CheckedViolation, Verdict } from '../check/check-run.ts';
 import { type RunFacts, readFacts } from '../check/facts/run-facts.ts';
 import type { Span } from '../check/facts/span.ts';
 import { bySeverity } from '../check/severity.ts';
+import { formatDuration } from '../history/format-time.ts';
 import type { History } from '../history/history.ts';
-import { formatDuration } from '../history/instant.ts';
+import { clientOf } from './describe-event.ts';
+import { displayName } from './display-name.ts';
 import { formatSeconds, pictureEndUs } from './duration.ts';
-import { displayName } from './name.ts';
 import { type ReplayCommand, replayCommand } from './replay-command.ts';
-import { clientOf } from './sentence.ts';
 import { explainViolation, stripControlCharacters } from './story.ts';
 
 const COLUMNS = 72;

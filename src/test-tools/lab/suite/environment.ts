@@ -4,7 +4,7 @@
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Replay, readToken } from '../search/token.ts';
+import { type Replay, readToken } from '../search/replay-token.ts';
 import type { ReplayCommand } from '../story/replay-command.ts';
 
 /** Holds a replay token. If it is set, the suite replays that run instead of searching. */

@@ -1,7 +1,7 @@
 /** Turns what a caller returns or throws into strings that can be compared between schedules. */
 import { isError } from '../../../base/error.ts';
 import type { CallOutcome } from '../runtime/actor.ts';
-import { formatValue, formatValueExactly, isPlainObject, OpaqueValueError } from '../runtime/value-text.ts';
+import { formatValue, formatValueExactly, isPlainObject, OpaqueValueError } from '../runtime/format-value.ts';
 
 /** The HTTP statuses which mean that a call was refused and did nothing: Conflict, Locked and Too Many Requests. */
 const REFUSAL_STATUSES: ReadonlySet<unknown> = new Set([409, 423, 429]);

@@ -2,7 +2,7 @@
 import { dateNow, realClearTimeout, realSetTimeout, sleepSync } from '../../../base/event-loop.ts';
 import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { createMongoStore } from './mongo-store.ts';
 import { findLeaks, type RowChange, RowDiffer } from './row-changes.ts';
 import { createSqlStore } from './sql-store.ts';

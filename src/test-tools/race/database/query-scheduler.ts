@@ -2,17 +2,17 @@
 import type { Method } from '../../intercept/base/patches.ts';
 import type { Query, QueryRouter, Statement } from '../../intercept/database/query.ts';
 import { type Actor, Step } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
+import { formatValue } from '../runtime/format-value.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import type { RealIo } from '../runtime/real-io.ts';
-import { formatValue } from '../runtime/value-text.ts';
 import {
   type CallDescription,
   changedNothing,
   describeError,
   describeResult,
   describeSql,
-} from '../step/call-text.ts';
-import { ScheduledCall, STEPS_RESOURCE } from '../step/held-call.ts';
+} from '../step/call-description.ts';
+import { ScheduledCall, STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { TransactionTracker } from '../step/transactions.ts';
 import type { Databases } from './databases.ts';
 

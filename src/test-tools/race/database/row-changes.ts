@@ -3,7 +3,7 @@
  * to the rows after `setup` counts, and generated IDs are normalised, because a sequence never hands out a number twice.
  */
 import type { Row } from '../../intercept/database/query.ts';
-import { maskCurrentTimestamps } from '../runtime/value-text.ts';
+import { maskCurrentTimestamps } from '../runtime/format-value.ts';
 import { formatRow, MAX_ROWS, type Tables } from './store.ts';
 
 /** A row that has appeared (1) or disappeared (-1). An update is one of each. */

@@ -7,7 +7,7 @@ import type { ClientControl } from '../../intercept/base/router.ts';
 import type { SocketEvents } from '../../simulation/network.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 interface ConnectAttempt {
   readonly actor: Actor;

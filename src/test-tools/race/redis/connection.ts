@@ -9,10 +9,10 @@ import { RequestDecoder } from '../../../embedded/wire/decoder.ts';
 import { ReplyWriter } from '../../../embedded/wire/encoder.ts';
 import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';
-import type { ActorContext, RaceRuntime } from '../runtime/current-caller.ts';
-import { SessionPeer } from './channel.ts';
-import { commandName } from './request-text.ts';
+import type { ActorContext, RaceRuntime } from '../runtime/race-runtime.ts';
+import { commandName } from './request-formatter.ts';
 import type { Argv, RedisServer, Request } from './server.ts';
+import { SessionPeer } from './session-peer.ts';
 
 const HANDSHAKE_COMMANDS = new Set(
   'hello auth select client info ping command cluster readonly readwrite quit'.split(' '),

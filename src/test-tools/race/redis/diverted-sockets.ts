@@ -7,7 +7,7 @@
 import type { Socket } from 'node:net';
 import { RequestDecoder } from '../../../embedded/wire/decoder.ts';
 import { Connection, type ConnectionHost, isHandshake } from './connection.ts';
-import { commandName } from './request-text.ts';
+import { commandName } from './request-formatter.ts';
 import type { Argv } from './server.ts';
 
 /** The commands of a replica in this process, which isn't part of the test. */

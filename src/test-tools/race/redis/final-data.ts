@@ -4,7 +4,7 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { MapReply, type Reply, SetReply, type Status } from '../../../base/reply.ts';
-import { formatFullReply } from './reply-text.ts';
+import { formatFullReply } from './format-reply.ts';
 import { type KeyLocation, type RedisServer, resourceName } from './server.ts';
 
 /** A key's value, formatted as a string. `text` is undefined if the key doesn't exist. */

@@ -14,13 +14,13 @@ import type { Network } from '../../simulation/network.ts';
 import { createVirtualDns } from '../../simulation/virtual-net.ts';
 import { type SocketContext, VirtualSocket } from '../../simulation/virtual-socket.ts';
 import type { Access, Actor, CallStack, Operation, Step } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
-import { SessionPeer } from './channel.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { ConnectSteps } from './connect-steps.ts';
 import { Connection, type OperationParts } from './connection.ts';
 import { DivertedSockets } from './diverted-sockets.ts';
-import { commandName, RequestFormatter } from './request-text.ts';
+import { commandName, RequestFormatter } from './request-formatter.ts';
 import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
+import { SessionPeer } from './session-peer.ts';
 
 /**
  * Holds the `RedisHost` of the latest exploration. Connections left over from an earlier exploration switch to that

@@ -14,9 +14,9 @@ import type { NameTable } from '../../../embedded/wire/name-table.ts';
 import { createStandaloneCommands } from '../../testing/client-commands.ts';
 import { createClusterCommand } from '../../testing/cluster.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
-import { runsLockScript } from './lock-text.ts';
-import { formatArgument } from './reply-text.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import { formatArgument } from './format-reply.ts';
+import { runsLockScript } from './lock-scripts.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
 export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };

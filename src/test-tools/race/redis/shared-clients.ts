@@ -13,7 +13,7 @@ import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
 import { isHandshake } from './connection.ts';
 import type { RedisHost } from './host.ts';
-import { commandName } from './request-text.ts';
+import { commandName } from './request-formatter.ts';
 
 interface ClientOrigin {
   /** The actor that connected the client, if one did. */

@@ -7,9 +7,9 @@ import { runCall } from '../../../embedded/upstash/run-call.ts';
 import type { Patches } from '../../intercept/base/patches.ts';
 import { interceptFetch } from '../../intercept/fetch-hook.ts';
 import type { Step } from '../runtime/actor.ts';
-import { SessionPeer } from './channel.ts';
 import type { RedisHost } from './host.ts';
 import type { Argv } from './server.ts';
+import { SessionPeer } from './session-peer.ts';
 
 export function patchUpstash(host: RedisHost, environment: NodeJS.ProcessEnv, patches: Patches): void {
   patches.wrap(globalThis, 'fetch', (original) =>

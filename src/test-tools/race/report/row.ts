@@ -1,7 +1,7 @@
 /** The rows of a report: what each caller did, and where in the source. */
 import { describeCallOutcome } from '../check/call-result.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
-import { type CallSite, findCallSite, type SourceMapper } from '../runtime/source-line.ts';
+import { type CallSite, findCallSite, type SourceMapper } from '../runtime/call-site.ts';
 import type { TraceEvent } from '../schedule/execution.ts';
 import type { Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';

@@ -104,7 +104,7 @@ export class Step {
   readonly fault: OperationFault | undefined;
   /** Whether the reply is held back, to be delivered by a later step. */
   isLate = false;
-  /** Whether the caller's code is kept from seeing the reply, while the connection goes on (see one-connection.ts). */
+  /** Whether the caller's code is kept from seeing the reply, while the connection goes on (see shared-connection.ts). */
   isDeferred = false;
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;

@@ -19,7 +19,7 @@ import type { Method, Patches } from '../../intercept/base/patches.ts';
 import { createVirtualDate } from '../../simulation/virtual-date.ts';
 import { createVirtualCrypto } from '../../simulation/virtual-random.ts';
 import { createVirtualAbortSignal, createVirtualTimers } from '../../simulation/virtual-timer.ts';
-import type { RaceRuntime } from './current-caller.ts';
+import type { RaceRuntime } from './race-runtime.ts';
 
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000n;

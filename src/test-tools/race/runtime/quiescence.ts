@@ -9,7 +9,7 @@
  * Real time is measured by counting 1 ms sleeps instead of reading a clock, because a debugger may pause the process.
  */
 import type { Actor } from './actor.ts';
-import type { RaceRuntime } from './current-caller.ts';
+import type { RaceRuntime } from './race-runtime.ts';
 import type { RealIo } from './real-io.ts';
 
 /**

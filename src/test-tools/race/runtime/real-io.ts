@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import net, { type Server, type Socket } from 'node:net';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from './actor.ts';
-import type { ActorContext, RaceRuntime } from './current-caller.ts';
+import type { ActorContext, RaceRuntime } from './race-runtime.ts';
 
 /** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
 const SHORT_LIVED_RESOURCE_PATTERN = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;

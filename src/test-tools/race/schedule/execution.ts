@@ -2,7 +2,7 @@
 import { toText } from '../../../base/bytes.ts';
 import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
-import { STEPS_RESOURCE } from '../step/held-call.ts';
+import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { releaseResources } from './clean-up.ts';
 import { callerOfMove, type Fault, isFault, isLatency, type Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';

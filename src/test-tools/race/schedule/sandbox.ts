@@ -18,12 +18,12 @@ import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome } from '../runtime/actor.ts';
-import { RaceRuntime } from '../runtime/current-caller.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
+import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
-import { TimerPolicy } from './timing.ts';
+import { TimerPolicy } from './timer-policy.ts';
 
 /** How long clients get to reconnect to their own server at the end. */
 const MAX_RECONNECT_MS = 1_000;

@@ -19,7 +19,6 @@ import {
   findSkippedWork,
   NotRepeatableError,
 } from './determinism.ts';
-import { deferOvertakenCode, splitsFirstBatch } from './one-connection.ts';
 import { createRandomStrategy } from './random-schedules.ts';
 import { replay } from './replay.ts';
 import {
@@ -32,6 +31,7 @@ import {
   SINGLE_PROCESS_ASSUMPTIONS,
   type Strategy,
 } from './runner.ts';
+import { deferOvertakenCode, splitsFirstBatch } from './shared-connection.ts';
 import { dropCallers, removeContextSwitches } from './shrink.ts';
 
 /** With more callers than this, the search first tries the callers two at a time. */

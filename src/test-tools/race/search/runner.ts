@@ -1,10 +1,10 @@
 /** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
 import { type CallResult, describeThrown } from '../check/call-result.ts';
+import { NondeterminismMasker } from '../check/nondeterminism-masker.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
-import { RandomIdMasker } from '../check/random-names.ts';
+import { RandomIdMasker } from '../check/random-id-masker.ts';
 import type { Match, SerialOutcomes } from '../check/serial-outcomes.ts';
 import { maskDatabaseTimes } from '../check/timestamps.ts';
-import { NondeterminismMasker } from '../check/unstable-parts.ts';
 import { type CallOutcome, callerLetter, type Footprint, type Write } from '../runtime/actor.ts';
 import { cleanUp } from '../schedule/clean-up.ts';
 import {
@@ -17,8 +17,8 @@ import {
 import { callerOfMove, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Budget } from './budget.ts';
+import { CallerFailures } from './caller-failures.ts';
 import { Contention } from './contention.ts';
-import { CallerFailures } from './failures.ts';
 import { describeActor } from './state-key.ts';
 
 /** The user's callers, hooks and invariants, in the form that the runner calls them. */
@@ -134,7 +134,7 @@ export class Runner {
   excusedRun: ExcusedRun | undefined;
   /** Whether a caller has changed anything, in any schedule. */
   hasWritten = false;
-  /** Whether the application has been seen to rely on the order of a shared connection (see one-connection.ts). */
+  /** Whether the application has been seen to rely on the order of a shared connection (see shared-connection.ts). */
   needsSharedConnectionOrder = false;
   /** A warning, set if later schedules skipped an operation of the first one, for example because of a cache in memory. */
   skippedWork: string | undefined;

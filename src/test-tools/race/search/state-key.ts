@@ -4,7 +4,7 @@
  */
 import { describeCallOutcome } from '../check/call-result.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
-import { maskCurrentTimestamps } from '../runtime/value-text.ts';
+import { maskCurrentTimestamps } from '../runtime/format-value.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
 

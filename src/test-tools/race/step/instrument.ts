@@ -8,10 +8,10 @@
 import { EventEmitter } from 'node:events';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/current-caller.ts';
-import { isPlainObject, isThenable } from '../runtime/value-text.ts';
-import { describeCall } from './call-text.ts';
-import { type CallOptions, findCallback, ScheduledCall } from './held-call.ts';
+import { isPlainObject, isThenable } from '../runtime/format-value.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import { describeCall } from './call-description.ts';
+import { type CallOptions, findCallback, ScheduledCall } from './scheduled-call.ts';
 import { TransactionTracker } from './transactions.ts';
 
 /**

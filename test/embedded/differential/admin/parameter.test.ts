@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findSetting } from '../../../../src/embedded/core/parameter/other-server.ts';
+import { findSetting } from '../../../../src/embedded/core/parameter/other-server-settings.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { COMPARED } from '../../../support/redis/compared-server.ts';

@@ -1,7 +1,7 @@
 /** Tests the `like` option, which makes scripts fail as they would on hosted services and other servers. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import type { TargetName } from '../../../../src/embedded/portable/target/row.ts';
+import type { TargetName } from '../../../../src/embedded/portable/target/target-types.ts';
 import { TARGETS } from '../../../../src/embedded/portable/target/targets.ts';
 
 const OWN_KEY = "return redis.call('GET', KEYS[1] .. 'x')";

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import type { EngineOptions } from '../../../../src/embedded/engine/option/engine-option.ts';
-import { CommandEncoder } from '../../../../src/embedded/persistence/aof/base/command-form.ts';
+import { CommandEncoder } from '../../../../src/embedded/persistence/aof/base/command-encoder.ts';
 import { DatasetWriter } from '../../../../src/embedded/persistence/snapshot/dataset-writer.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { findOnPath } from '../../../support/installed.ts';

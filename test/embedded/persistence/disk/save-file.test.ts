@@ -4,7 +4,7 @@ import {
   type DiskProcedure,
   runProcedureAsync,
   runProcedureSync,
-} from '../../../../src/embedded/persistence/disk/operation.ts';
+} from '../../../../src/embedded/persistence/disk/disk-operation.ts';
 import { saveFile } from '../../../../src/embedded/persistence/disk/save-file.ts';
 import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
 

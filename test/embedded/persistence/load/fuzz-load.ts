@@ -13,7 +13,7 @@ import {
   UnloadableContentError,
 } from '../../../../src/embedded/persistence/load/dataset-loader.ts';
 import { RdbParser } from '../../../../src/embedded/rdb/file/file-parser.ts';
-import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-corruption-error.ts';
 import { OurConnection } from '../../../support/commands/differential.ts';
 import { SEED } from '../../../support/seed.ts';
 import { everyValue } from '../value/every-value.ts';

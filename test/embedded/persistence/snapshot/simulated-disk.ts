@@ -1,7 +1,7 @@
 /** A simulated disk with fault injection. A power loss discards everything that was not synced. */
 import { dirname, sep } from 'node:path';
 import type { AppendableFile, Disk, OpenFile } from '../../../../src/embedded/persistence/disk/disk.ts';
-import type { DiskOperation } from '../../../../src/embedded/persistence/disk/operation.ts';
+import type { DiskOperation } from '../../../../src/embedded/persistence/disk/disk-operation.ts';
 
 interface Content {
   written: Buffer;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../../src/embedded/engine/script/recorded-scripts.ts';
+import { createRecordingRunner } from '../../../../src/embedded/engine/script/recording-runner.ts';
 import { type RecordedUse, UsageRecorder } from '../../../../src/embedded/portable/record/usage-recorder.ts';
 
 function recorded(): { engine: Engine; recorder: UsageRecorder } {

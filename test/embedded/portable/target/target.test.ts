@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { commandTable } from '../../../../src/embedded/commands/table.ts';
-import type { Target } from '../../../../src/embedded/portable/target/row.ts';
 import {
   commandRestriction,
   findTarget,
@@ -8,6 +7,7 @@ import {
   memberRestriction,
   unknownTargetMessage,
 } from '../../../../src/embedded/portable/target/target.ts';
+import type { Target } from '../../../../src/embedded/portable/target/target-types.ts';
 import { TARGETS } from '../../../../src/embedded/portable/target/targets.ts';
 
 const named = (name: string): Target => findTarget(name) as Target;

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { ByteString } from '../../../../src/base/bytes.ts';
 import { Crc64 } from '../../../../src/embedded/rdb/crc64.ts';
 import { RdbParser, type RdbParserOptions } from '../../../../src/embedded/rdb/file/file-parser.ts';
-import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-corruption-error.ts';
 import type { RdbValue } from '../../../../src/embedded/rdb/value/rdb-value.ts';
 
 /** Builds a file from `REDIS0010`, the parts, the EOF marker and the checksum. */

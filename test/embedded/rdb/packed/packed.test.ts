@@ -7,7 +7,7 @@ import { readListpack } from '../../../../src/embedded/rdb/packed/listpack.ts';
 import { ListpackWriter } from '../../../../src/embedded/rdb/packed/listpack-writer.ts';
 import { readZiplist } from '../../../../src/embedded/rdb/packed/ziplist.ts';
 import { readZipmap } from '../../../../src/embedded/rdb/packed/zipmap.ts';
-import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-damage.ts';
+import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-corruption-error.ts';
 
 const text = fc
   .oneof(

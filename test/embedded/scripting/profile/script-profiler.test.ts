@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { createProfilingRunner } from '../../../../src/embedded/engine/script/profiled-scripts.ts';
+import { createProfilingRunner } from '../../../../src/embedded/engine/script/profiling-runner.ts';
 import { ScriptProfiler } from '../../../../src/embedded/scripting/profile/script-profiler.ts';
 
 /** The number of samples to collect, and the maximum number of attempts, because the machine may be busy. */

@@ -1,7 +1,7 @@
 /** Compares the fast path of acquire.lua with part/grant.lua, which wait.lua always uses, on every kind of data. */
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { buildCallArguments } from '../../../../src/locks/redlock/core/call-head.ts';
+import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import { acquireRequest, type Request, waitRequest } from '../../../../src/locks/redlock/core/request.ts';

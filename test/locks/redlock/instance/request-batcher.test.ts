@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
-import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-head.ts';
+import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';

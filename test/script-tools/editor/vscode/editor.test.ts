@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { DebugConfiguration, DebugConfigurationProvider, Memento } from 'vscode';
-import type { VsCodeApi } from '../../../../src/script-tools/editor/vscode/code.ts';
 import { readReport, registerCoverage } from '../../../../src/script-tools/editor/vscode/coverage.ts';
 import { findTidelock } from '../../../../src/script-tools/editor/vscode/installed-tidelock.ts';
 import {
@@ -20,6 +19,7 @@ import {
   parseKeysAndArguments,
   registerDebugger,
 } from '../../../../src/script-tools/editor/vscode/script-run.ts';
+import type { VsCodeApi } from '../../../../src/script-tools/editor/vscode/vscode-api.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -11,7 +11,7 @@ import {
   type Expression,
   startOf,
 } from '../../../../src/script-tools/lint/syntax/tree.ts';
-import { TreeIndex } from '../../../../src/script-tools/lint/syntax/variable-use.ts';
+import { TreeIndex } from '../../../../src/script-tools/lint/syntax/tree-index.ts';
 
 export type Span = { readonly start: number; readonly end: number };
 export type Edit = Span & { readonly text: string };

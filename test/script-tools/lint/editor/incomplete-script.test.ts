@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { fromText } from '../../../../src/base/bytes.ts';
 import { mapFix } from '../../../../src/script-tools/lint/diagnostic/fix.ts';
 import { nameCompletions } from '../../../../src/script-tools/lint/editor/name.ts';
-import { findNameUses } from '../../../../src/script-tools/lint/editor/outline.ts';
+import { findNameUses } from '../../../../src/script-tools/lint/editor/name-use.ts';
 import { requestAt } from '../../../../src/script-tools/lint/editor/request.ts';
 import { createScriptLinter, lintScript } from '../../../../src/script-tools/lint/lint.ts';
 import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals.ts';
-import { formatType } from '../../../../src/script-tools/lint/value/type-text.ts';
+import { formatType } from '../../../../src/script-tools/lint/value/format-type.ts';
 
 const sandboxes = makeSandboxes();
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { splitArguments } from '../../../../src/base/split-arguments.ts';
+import { formatReply } from '../../../../src/embedded/wire/format-reply.ts';
 import { ReplyDecoder } from '../../../../src/embedded/wire/reply-decoder.ts';
-import { formatReply } from '../../../../src/embedded/wire/reply-text.ts';
 import { EXAMPLES } from '../../../../src/script-tools/playground/example/all.ts';
 import type { Example } from '../../../../src/script-tools/playground/example/example.ts';
 import { Workbench } from '../../../../src/script-tools/playground/worker/workbench.ts';

@@ -3,8 +3,8 @@ import { Recorder } from '../../../../src/test-tools/lab/history/recorder.ts';
 import { KeyWatch, type KeyWatchContext } from '../../../../src/test-tools/lab/instance/key-watch.ts';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 /** Returns the events for these writes, until the keys have expired. `clients` names each writer, by default c1. */
 async function historyOf(

@@ -6,8 +6,8 @@ import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.
 import { Server } from '../../../../src/test-tools/lab/instance/server.ts';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 const READER = { client: 'c2', op: 1 };
 

@@ -7,8 +7,8 @@ import { Recorder } from '../../../../src/test-tools/lab/history/recorder.ts';
 import { Link } from '../../../../src/test-tools/lab/network/link.ts';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 
 function setUp(lossShare = 0, jitterShare = 1) {
   const chance = new SeededRandom(3);

@@ -10,8 +10,8 @@ import { Link } from '../../../../src/test-tools/lab/network/link.ts';
 import { addressOf, SocketNetwork } from '../../../../src/test-tools/lab/network/socket-network.ts';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 import { type CompiledFiles, ModuleGraph } from '../../../../src/test-tools/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);

@@ -10,8 +10,8 @@ import { hashHistory } from '../../../../src/test-tools/lab/history/history.ts';
 import { planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import { explore } from '../../../../src/test-tools/lab/search/explore.ts';
+import { readToken } from '../../../../src/test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../../../src/test-tools/lab/search/search.ts';
-import { readToken } from '../../../../src/test-tools/lab/search/token.ts';
 import { IS_SOAK, quickOrFull } from '../../../support/effort.ts';
 
 const folder = import.meta.dirname;

@@ -11,8 +11,8 @@ import { planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import { explore } from '../../../../src/test-tools/lab/search/explore.ts';
 import { planner } from '../../../../src/test-tools/lab/search/plan-arbitrary.ts';
+import { readToken } from '../../../../src/test-tools/lab/search/replay-token.ts';
 import { type Progress, repeat, search } from '../../../../src/test-tools/lab/search/search.ts';
-import { readToken } from '../../../../src/test-tools/lab/search/token.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 
 const plans = planner(fc, { rounds: 6 });

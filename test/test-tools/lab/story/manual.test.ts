@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { libraryOf } from '../../../../src/test-tools/lab/adapter/library.ts';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
+import { readToken } from '../../../../src/test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../../../src/test-tools/lab/search/search.ts';
-import { readToken } from '../../../../src/test-tools/lab/search/token.ts';
 import { writeTimeline } from '../../../../src/test-tools/lab/story/text-timeline.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
 

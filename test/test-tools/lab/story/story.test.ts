@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
-import { describeEvent } from '../../../../src/test-tools/lab/story/sentence.ts';
+import { describeEvent } from '../../../../src/test-tools/lab/story/describe-event.ts';
 import { explainViolation, formatStory, tellStory } from '../../../../src/test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../../../src/test-tools/lab/story/text-timeline.ts';
 import { header } from '../../../support/lab/history.ts';

@@ -11,8 +11,8 @@ import { afterAll, expect, it } from 'vitest';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../../src/test-tools/lab/world/real-time-watch.ts';
+import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
-import { runTimeline } from '../../../../src/test-tools/lab/world/turn.ts';
 import { ModuleGraph } from '../../../../src/test-tools/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);

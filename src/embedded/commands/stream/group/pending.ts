@@ -2,7 +2,7 @@
 
 import { type ByteString, bytes, EMPTY } from '../../../../base/bytes.ts';
 import { SYNTAX } from '../../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../../base/reply.ts';
 import { compareStreamIds, type StreamId } from '../../../../base/structs/stream-id.ts';
 import { integerArg, isKeyword } from '../../../core/command/argument.ts';

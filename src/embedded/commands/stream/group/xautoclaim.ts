@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../../../base/bytes.ts';
 import { SYNTAX } from '../../../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/allocation-meter.ts';
 import { ErrorReply, type Reply } from '../../../../base/reply.ts';
 import { MIN_STREAM_ID, type StreamId } from '../../../../base/structs/stream-id.ts';
 import { int64Arg, integerArg, isKeyword } from '../../../core/command/argument.ts';

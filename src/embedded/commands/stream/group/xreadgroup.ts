@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '../../../../base/bytes.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/work-meter.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/allocation-meter.ts';
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../base/reply.ts';
 import {
   compareStreamIds,

@@ -5,8 +5,8 @@
  */
 import type { ByteString } from '../../../../base/bytes.ts';
 import type { StreamId, Uint64 } from '../../../../base/structs/stream-id.ts';
-import { SortedNameList } from './name-list.ts';
 import { Consumer, Nack, PendingList } from './pending-list.ts';
+import { SortedNameList } from './sorted-name-list.ts';
 
 export class ConsumerGroup {
   readonly name: ByteString;

@@ -17,8 +17,8 @@ import type { SizeLimits } from '../size-limits.ts';
 import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from '../value.ts';
 import { sampledStringBytes } from '../value-size.ts';
 import type { ConsumerGroup } from './group.ts';
-import { SortedNameList } from './name-list.ts';
-import { IdempotentProducers } from './producers.ts';
+import { IdempotentProducers } from './idempotent-producers.ts';
+import { SortedNameList } from './sorted-name-list.ts';
 
 /** The limits of a chunk, read from the configuration at each append. */
 class ConfiguredLimits implements StreamLimits {

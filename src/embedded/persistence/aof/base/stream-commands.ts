@@ -9,7 +9,7 @@ import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer } from '../../../keyspace/value/stream/pending-list.ts';
 import type { Stream } from '../../../keyspace/value/stream/stream.ts';
-import type { WriteCommand } from './item-commands.ts';
+import type { WriteCommand } from './variadic-command-writer.ts';
 
 type Argv = readonly ByteString[];
 

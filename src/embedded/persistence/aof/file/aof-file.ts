@@ -3,8 +3,8 @@
  * batch with a valid checksum, and, for redis-server's commands without a checksum, complete commands and transactions.
  */
 import type { ByteString } from '../../../../base/bytes.ts';
+import { type DiskProcedure, perform } from '../../disk/disk-operation.ts';
 import { InputFile } from '../../disk/input-file.ts';
-import { type DiskProcedure, perform } from '../../disk/operation.ts';
 import { CHECKSUM_LINE_LENGTH, CHECKSUM_LINE_PATTERN, isChecksumLine } from './batch.ts';
 import { matchesChecksum } from './checksum.ts';
 import { CommandReader } from './command-reader.ts';

@@ -7,11 +7,11 @@ import { ErrorReply, type Reply } from '../../../../base/reply.ts';
 import { LuaError, type LuaValue } from '../../../../vm/index.ts';
 import { Debuggee, type DebugListener, type LineEvent } from '../debuggee.ts';
 import { callCommand, evaluate } from '../evaluate.ts';
+import { formatDebugReply } from '../format-reply.ts';
+import { formatValue } from '../format-value.ts';
 import type { Program } from '../program.ts';
 import type { DebugData, RecordedCall } from '../replay.ts';
-import { formatDebugReply } from '../reply-text.ts';
 import { calledNameOf, callStackOf, variablesOf } from '../stack.ts';
-import { formatValue } from '../value-text.ts';
 import { Listing } from './listing.ts';
 import { type LdbMessages, messagesFor } from './messages.ts';
 

@@ -11,7 +11,7 @@ import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
-import { commandDocumentation, toPlainText } from './command-text.ts';
+import { commandDocumentation, toPlainText } from './command-documentation.ts';
 
 const COMPLETION_ITEM_KINDS: Readonly<Record<NameCompletion['kind'], CompletionItemKind>> = {
   variable: CompletionItemKind.Variable,

@@ -1,7 +1,7 @@
 /** Go to definition, for local variables and `@include` lines. */
 import type { Location } from 'vscode-languageserver/node';
 import { parseIncludeLine } from '../../../../embedded/scripting/include/expand.ts';
-import { type NameUse, nameAt } from '../../../lint/editor/outline.ts';
+import { type NameUse, nameAt } from '../../../lint/editor/name-use.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';

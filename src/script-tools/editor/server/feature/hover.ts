@@ -2,14 +2,14 @@
 import type { Hover, MarkupContent } from 'vscode-languageserver/node';
 import { displayName } from '../../../lint/diagnostic/usage.ts';
 import { commandOf } from '../../../lint/editor/command.ts';
-import { nameAt } from '../../../lint/editor/outline.ts';
+import { nameAt } from '../../../lint/editor/name-use.ts';
 import { requestAt } from '../../../lint/editor/request.ts';
-import { formatType } from '../../../lint/value/type-text.ts';
+import { formatType } from '../../../lint/value/format-type.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
-import { commandDocumentation, toPlainText } from './command-text.ts';
+import { commandDocumentation, toPlainText } from './command-documentation.ts';
 
 interface MarkdownHover extends Hover {
   readonly contents: MarkupContent;

@@ -1,7 +1,7 @@
 /** Renames a local variable everywhere, unless the new name would shadow or be shadowed by another variable. */
 import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
 import { TOKEN_BY_KEYWORD } from '../../../../vm/code/token.ts';
-import { findNameUses, type NameUse } from '../../../lint/editor/outline.ts';
+import { findNameUses, type NameUse } from '../../../lint/editor/name-use.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';

@@ -6,7 +6,7 @@ import {
   originOf,
 } from '../../../../embedded/scripting/include/expanded-script.ts';
 import { placeholderCode } from '../../../lint/syntax/placeholder.ts';
-import { assemble } from '../../../project/embedded/assembled.ts';
+import { assemble } from '../../../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import type { Span } from './location.ts';

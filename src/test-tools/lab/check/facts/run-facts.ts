@@ -5,7 +5,7 @@
 import type { EventKind, EventOf, LabEvent, RunHeader } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { ClaimTracker, type Hold } from './claim.ts';
-import { type KeyLifetime, KeyTracker } from './key-life.ts';
+import { type KeyLifetime, KeyTracker } from './key-lifetime.ts';
 import type { Span } from './span.ts';
 
 /** A client's call to the lock library, and its result. */

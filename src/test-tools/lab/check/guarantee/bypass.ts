@@ -2,7 +2,7 @@
  * The `bypassChecker` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
  */
 import type { EventOf } from '../../history/event.ts';
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import { type Call, formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import { type AssumptionName, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
 

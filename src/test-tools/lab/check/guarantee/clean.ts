@@ -3,7 +3,7 @@
  * real time.
  */
 import type { EventKind, LabEvent, MisbehaviourEvent } from '../../history/event.ts';
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import { alwaysApplies, type Checker, type Violation } from './violation.ts';
 
 /** The phrase that describes each kind of misbehaviour in a report. */

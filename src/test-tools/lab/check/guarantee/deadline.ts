@@ -2,9 +2,9 @@
  * The `deadlineChecker` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
  * must exist on a majority of the instances.
  */
-import { formatDuration, formatInstant } from '../../history/instant.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';
-import { findQuorumSpans, firstGap, type KeyLifetime, keyLifetimesOf } from '../facts/key-life.ts';
+import { findQuorumSpans, firstGap, type KeyLifetime, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';
 import { alwaysApplies, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';

@@ -1,7 +1,7 @@
 /**
  * The `exclusionChecker` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
  */
-import { formatDuration, formatInstant } from '../../history/instant.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';
 import { claimsInOrder, type LockClaim } from '../facts/overlap.ts';
 import {

@@ -3,9 +3,9 @@
  * as lost if, while it is claimed, another client acquires it or none of its keys is left.
  */
 import type { EventOf } from '../../history/event.ts';
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import type { Claim, Hold } from '../facts/claim.ts';
-import { type KeyLifetime, keyLifetimesOf } from '../facts/key-life.ts';
+import { type KeyLifetime, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';

@@ -1,6 +1,6 @@
 /** The `createViolation-update` guarantee: every write that a fenced resource accepts is based on the previous accepted value. */
 import type { EventOf } from '../../history/event.ts';
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import { formatCallId } from '../facts/run-facts.ts';
 import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation.ts';
 

@@ -3,7 +3,7 @@
  * the loss of data.
  */
 import type { EventOf } from '../../history/event.ts';
-import { formatDuration, formatInstant } from '../../history/instant.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';
 import { formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import { type Checker, CLOCK_ASSUMPTIONS, LEASE_ASSUMPTIONS } from './violation.ts';

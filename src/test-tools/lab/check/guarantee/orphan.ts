@@ -2,8 +2,8 @@
  * The `orphanKeyChecker` guarantee: a lock's key must disappear within one TTL after its owner stopped holding or requesting the
  * lock, or after the key was created if that is later.
  */
-import { formatDuration, formatInstant } from '../../history/instant.ts';
-import type { KeyLifetime } from '../facts/key-life.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
+import type { KeyLifetime } from '../facts/key-lifetime.ts';
 import { type Call, formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import {
   type AssumptionName,

@@ -1,5 +1,5 @@
 /** The `permitsChecker` guarantee: a semaphore never has more holders than permits. */
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import { claimsInOrder, type LockClaim } from '../facts/overlap.ts';
 import { assumptionsForLocks } from './exclusion.ts';
 import type { Checker, Violation } from './violation.ts';

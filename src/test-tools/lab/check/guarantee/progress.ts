@@ -1,5 +1,5 @@
 /** The `progressChecker` guarantee: once all faults have ended, callers don't wait long for a free lock. */
-import { formatDuration, formatInstant } from '../../history/instant.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { Call, RunFacts } from '../facts/run-facts.ts';
 import { type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';

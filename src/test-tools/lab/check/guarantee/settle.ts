@@ -1,5 +1,5 @@
 /** The `settlementChecker` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
-import { formatDuration, formatInstant } from '../../history/instant.ts';
+import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import { type Call, formatCallId } from '../facts/run-facts.ts';
 import { addRunningTime } from '../facts/span.ts';
 import { alwaysApplies, type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';

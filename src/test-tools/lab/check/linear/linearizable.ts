@@ -2,7 +2,7 @@
  * Checks linearizability: what the clients observed of a mutex must match some sequential order of grants and releases
  * with increasing fencing tokens.
  */
-import { formatInstant } from '../../history/instant.ts';
+import { formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';

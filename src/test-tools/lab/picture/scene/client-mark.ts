@@ -3,13 +3,13 @@
  * when it works or is paused, and what its library tells it.
  */
 import type { Hold } from '../../check/facts/claim.ts';
-import { findQuorumSpans, keyLifetimesOf } from '../../check/facts/key-life.ts';
+import { findQuorumSpans, keyLifetimesOf } from '../../check/facts/key-lifetime.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
 import type { LabEvent } from '../../history/event.ts';
-import { formatDuration } from '../../history/instant.ts';
+import { formatDuration } from '../../history/format-time.ts';
+import { describeEvent } from '../../story/describe-event.ts';
+import { capitalize, displayName } from '../../story/display-name.ts';
 import { formatSeconds } from '../../story/duration.ts';
-import { capitalize, displayName } from '../../story/name.ts';
-import { describeEvent } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 import { spansBetween } from './span-between.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the marks for server, network and clock faults. */
 import type { LabEvent } from '../../history/event.ts';
-import { describeEvent } from '../../story/sentence.ts';
+import { describeEvent } from '../../story/describe-event.ts';
 import type { LaneIndex, Mark, MarkKind } from './mark.ts';
 import { type SpanBoundaries, spansBetween } from './span-between.ts';
 

@@ -1,9 +1,9 @@
 /** Builds the marks in a server's lane: one bar for the lifetime of each key, in the colour of its owner. */
-import type { KeyLifetime } from '../../check/facts/key-life.ts';
+import type { KeyLifetime } from '../../check/facts/key-lifetime.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
+import { clientOf } from '../../story/describe-event.ts';
+import { capitalize, displayName } from '../../story/display-name.ts';
 import { formatSeconds } from '../../story/duration.ts';
-import { capitalize, displayName } from '../../story/name.ts';
-import { clientOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 
 const END_DESCRIPTIONS: Readonly<Record<KeyLifetime['endReason'], string>> = {

@@ -3,8 +3,8 @@
  * lost.
  */
 import type { EventOf, LabEvent } from '../../history/event.ts';
-import { formatDuration } from '../../history/instant.ts';
-import { displayName } from '../../story/name.ts';
+import { formatDuration } from '../../history/format-time.ts';
+import { displayName } from '../../story/display-name.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 
 type Message = EventOf<'sent' | 'delivered' | 'lost'>;

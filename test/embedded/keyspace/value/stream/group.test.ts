@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../../src/base/bytes.ts';
 import { MIN_STREAM_ID, streamId } from '../../../../../src/base/structs/stream-id.ts';
 import { ConsumerGroup } from '../../../../../src/embedded/keyspace/value/stream/group.ts';
-import { SortedNameList } from '../../../../../src/embedded/keyspace/value/stream/name-list.ts';
+import { SortedNameList } from '../../../../../src/embedded/keyspace/value/stream/sorted-name-list.ts';
 
 const anyStep = fc.record({
   kind: fc.constantFrom('deliver', 'acknowledge', 'assign', 'leave'),

@@ -9,7 +9,7 @@ import type { Effect } from '../../../../../src/embedded/core/command/effect.ts'
 import { type CommandGroup, readAofFile } from '../../../../../src/embedded/persistence/aof/file/aof-file.ts';
 import { Batch, CHECKSUM_LINE_LENGTH } from '../../../../../src/embedded/persistence/aof/file/batch.ts';
 import { CommandReader } from '../../../../../src/embedded/persistence/aof/file/command-reader.ts';
-import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/operation.ts';
+import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/disk-operation.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'tidelock-damage-'));
 const path = join(dir, 'log.aof');

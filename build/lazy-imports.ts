@@ -1,0 +1,394 @@
+/**
+ * Lists the imports that are loaded lazily. Most applications need only a small part of the package, and every line
+ * that a process loads costs startup time. So these imports aren't followed when a file is loaded, but when one of
+ * their names is first used. node.ts implements this. The sources use ordinary imports, and users' bundles aren't
+ * affected.
+ */
+import { readdirSync } from 'node:fs';
+
+/** Dependencies and Node modules that are loaded lazily, because they take a millisecond or more. */
+export const LAZY_PACKAGES = [
+  'cli-progress',
+  'get-tsconfig',
+  'tinyglobby',
+  ...['crypto', 'fs/promises', 'net', 'os', 'perf_hooks', 'stream', 'tls', 'v8', 'vm', 'zlib'].map(
+    (name) => `node:${name}`,
+  ),
+];
+
+/** For each lazily loaded part of the package, maps its modules to the files that import them lazily. */
+export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+
+const ENGINE = 'embedded/engine/engine.ts';
+const ENVIRONMENT = 'embedded/engine/node-environment.ts';
+const SNAPSHOTS = 'embedded/persistence/snapshots.ts';
+const SNAPSHOT_WRITER = 'embedded/persistence/snapshot/snapshot-writer.ts';
+const RDB_INPUT = 'embedded/persistence/load/rdb-input.ts';
+const PAYLOAD = 'embedded/persistence/value/payload.ts';
+const REPLICATION = 'embedded/replication/replication-node.ts';
+const CLUSTER = 'embedded/topology/cluster.ts';
+const REPLICA_SET = 'embedded/topology/replica-set.ts';
+
+/** The command families: `hash.ts`, `hash-expiry.ts` and so on. */
+const COMMAND_FAMILY_FILES = readdirSync(new URL('../src/embedded/commands', import.meta.url)).filter(
+  (name) => name.endsWith('.ts') && name !== 'table.ts',
+);
+
+/** The CLI's subcommands. Each is loaded only when it is needed. */
+const SUBCOMMANDS = [
+  'bundle',
+  'cluster',
+  'coverage',
+  'debug',
+  'definitions',
+  'dump',
+  'eval',
+  'exec',
+  'fuzz',
+  'lock',
+  'lab',
+  'lint',
+  'lsp',
+  'play',
+  'portable',
+  'profile',
+  'race',
+  'sentinel',
+  'serve',
+];
+
+export const LAZY_PARTS: LazyParts = {
+  ...Object.fromEntries(
+    COMMAND_FAMILY_FILES.map((name) => [
+      name.replace('.ts', '-commands'),
+      { [`embedded/commands/${name}`]: ['embedded/commands/table.ts'] },
+    ]),
+  ),
+  ...Object.fromEntries(
+    SUBCOMMANDS.map((name) => [`cli-${name}`, { [`cli/${name}/command.ts`]: ['cli/program.ts'] }]),
+  ),
+  'cli-coverage-action': { 'cli/coverage/coverage.ts': ['cli/coverage/command.ts'] },
+  'cli-coverage-report': {
+    'script-tools/project/project.ts': ['cli/coverage/coverage.ts'],
+    'script-tools/script-module/generated-module.ts': ['cli/coverage/coverage.ts'],
+  },
+  'cli-coverage-unrun': {
+    'embedded/scripting/coverage/empty-coverage.ts': ['script-tools/coverage/project-coverage.ts'],
+  },
+  'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
+  // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.
+  'jest-config': {
+    'script-tools/script-module/jest-config.ts': ['jest.ts'],
+    'script-tools/coverage/jest-coverage.ts': ['jest.ts'],
+  },
+  'lua-import': {
+    'script-tools/script-module/lua-import.ts': [
+      'script-tools/script-module/bundler-plugin.ts',
+      'script-tools/script-module/jest-config.ts',
+      'script-tools/script-module/node-hooks.ts',
+    ],
+  },
+  'runner-coverage': {
+    'script-tools/coverage/runner-coverage.ts': [
+      'script-tools/coverage/jest-coverage.ts',
+      'script-tools/coverage/vitest-coverage.ts',
+    ],
+  },
+  'script-lint': { 'script-tools/lint/lint.ts': ['script-tools/script-module/compile.ts'] },
+  'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
+  'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
+  'cli-lock-action': { 'cli/lock/run.ts': ['cli/lock/command.ts'] },
+  'cli-lock-watchdog': { 'cli/lock/job/watchdog-process.ts': ['cli/main.ts'] },
+  'cli-lock-launcher': { 'cli/lock/job/launcher.ts': ['cli/main.ts'] },
+  'cli-locks-action': { 'cli/lock/list.ts': ['cli/lock/command.ts'] },
+  'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
+  'cli-fuzz-action': { 'cli/fuzz/fuzz.ts': ['cli/fuzz/command.ts'] },
+  'cli-fuzz-open': { 'cli/fuzz/open-finding.ts': ['cli/fuzz/command.ts'] },
+  'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },
+  // Editors wait for the reply to `initialize`, which needs none of the script analysis.
+  'cli-lsp-scripts': {
+    ...Object.fromEntries(
+      [
+        'code-lens',
+        'completion',
+        'diagnostic',
+        'hover',
+        'definition',
+        'reference',
+        'rename',
+        'quick-fix',
+        'script-argument',
+        'signature-help',
+      ].map((name) => [
+        `script-tools/editor/server/feature/${name}.ts`,
+        ['script-tools/editor/server/server.ts'],
+      ]),
+    ),
+    'script-tools/project/check/config-file.ts': [
+      'script-tools/editor/server/server.ts',
+      'script-tools/editor/server/project/project.ts',
+    ],
+    'script-tools/project/check/lua-index.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/editor/server/project/script.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/project/embedded/source-file.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/project/embedded/read-source-files.ts': [
+      'script-tools/editor/server/server.ts',
+      'script-tools/editor/server/project/project.ts',
+    ],
+    'script-tools/lint/sandbox/globals.ts': ['script-tools/editor/server/project/project.ts'],
+  },
+  'cli-play-action': { 'cli/play/play.ts': ['cli/play/command.ts'] },
+  'cli-portable-action': { 'cli/portable/portable.ts': ['cli/portable/command.ts'] },
+  'cli-portable-server': { 'cli/portable/monitor.ts': ['cli/portable/portable.ts'] },
+  'cli-profile-action': { 'cli/profile/profile.ts': ['cli/profile/command.ts'] },
+  lua: {
+    'embedded/engine/script/lua-script-runner.ts': ['embedded/engine/snapshot.ts'],
+    'embedded/engine/script/instrumented-runner.ts': [ENVIRONMENT],
+  },
+  debugger: {
+    'embedded/engine/script/copy-debug-session.ts': ['embedded/engine/script/lua-script-runner.ts'],
+    'embedded/engine/script/ldb-debug-session.ts': ['embedded/engine/script/lua-script-runner.ts'],
+    'embedded/engine/script/forwarded-call.ts': ['embedded/engine/script/instrumented-runner.ts'],
+  },
+  // The servers of tests usually find their scripts in the compile cache.
+  parser: { 'vm/fengari/parser.ts': ['vm/vm.ts'] },
+  compiler: { 'vm/compile/chunk.ts': ['vm/vm.ts', 'vm/interpret/chunk.ts'] },
+  messages: {
+    'vm/runtime/value-name.ts': ['access', 'arithmetic', 'call', 'state'].map(
+      (name) => `vm/runtime/${name}.ts`,
+    ),
+    'embedded/scripting/error-object.ts': ['embedded/scripting/script-error.ts'],
+  },
+  functions: {
+    'embedded/rdb/file/function-payload.ts': ['embedded/engine/script/lua-script-runner.ts'],
+    'embedded/scripting/function/library-shebang.ts': ['embedded/scripting/function/function-registry.ts'],
+    'embedded/scripting/function/library-vm.ts': ['embedded/scripting/function/function-registry.ts'],
+  },
+  coverage: {
+    'embedded/scripting/coverage/coverage-directory.ts': ['embedded/engine/option/coverage-option.ts'],
+    'embedded/scripting/coverage/script-counter.ts': [ENGINE],
+  },
+  profile: {
+    'embedded/engine/script/profiling-runner.ts': ['embedded/engine/script/instrumented-runner.ts'],
+    'embedded/scripting/profile/profile-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
+  },
+  uses: {
+    'embedded/engine/script/recording-runner.ts': ['embedded/engine/script/instrumented-runner.ts'],
+    'embedded/portable/record/usage-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
+  },
+  'call-recorder': {
+    'embedded/engine/script/call-recorder.ts': ['embedded/engine/script/instrumented-runner.ts'],
+  },
+  'script-fuzz': { 'script-tools/fuzzer/fuzz-in-test.ts': ['script-tools/fuzzer/fuzz-script.ts'] },
+  like: { 'embedded/engine/script/like-option.ts': ['embedded/engine/script/instrumented-runner.ts'] },
+  'string-dump': { 'vm/dump/dump.ts': ['vm/runtime/host.ts'] },
+  encodings: {
+    'embedded/scripting/lib/cjson-decode.ts': ['embedded/scripting/lib/cjson.ts'],
+    'embedded/scripting/lib/cjson-encode.ts': ['embedded/scripting/lib/cjson.ts'],
+    'embedded/scripting/lib/cjson-fast.ts': ['embedded/scripting/lib/cjson.ts'],
+    'embedded/scripting/lib/cmsgpack-unpack.ts': ['embedded/scripting/lib/cmsgpack.ts'],
+  },
+  struct: Object.fromEntries(
+    ['format', 'pack', 'unpack'].map((name) => [
+      `embedded/scripting/lib/struct/${name}.ts`,
+      ['embedded/scripting/lib/struct.ts'],
+    ]),
+  ),
+  patterns: {
+    'vm/stdlib/pattern/pattern.ts': ['vm/stdlib/pattern/pattern-cache.ts'],
+    'vm/stdlib/string/format.ts': ['vm/stdlib/string.ts'],
+  },
+  server: {
+    'embedded/network/server.ts': [ENVIRONMENT, 'embedded/engine/server-host.ts'],
+    'embedded/network/ioredis-connector.ts': [ENVIRONMENT],
+    'embedded/engine/in-flight-requests.ts': [ENGINE],
+  },
+  // Under `withTidelock`, a test file's servers come from code that the Jest worker has already loaded.
+  'test-servers': {
+    'test-tools/testing/servers.ts': ['test-tools/testing/global-servers.ts'],
+    [ENGINE]: ['test-tools/testing/mirror.ts'],
+    'embedded/engine/command-error.ts': ['test-tools/testing/mirror.ts'],
+  },
+  upstash: { 'embedded/upstash/http-server.ts': [ENVIRONMENT] },
+  'upstash-fetch': {
+    'embedded/upstash/fetch.ts': ['test-tools/testing/router.ts'],
+    'test-tools/testing/upstash.ts': ['test-tools/testing/redirect.ts', 'test-tools/testing/setup.ts'],
+  },
+  'remote-call': { 'embedded/network/remote-call.ts': [ENVIRONMENT] },
+  // INFO needs these modules, and every ioredis client sends INFO when it connects.
+  snapshots: {
+    'embedded/core/parameter/save-point.ts': [ENGINE],
+    [SNAPSHOTS]: [ENVIRONMENT],
+    'embedded/persistence/disk/disk.ts': [ENVIRONMENT],
+  },
+  storage: {
+    'embedded/keyspace/key-walk.ts': ['embedded/keyspace/database.ts'],
+    'embedded/engine/option/open-option.ts': [ENGINE],
+    'embedded/persistence/lock/data-directory.ts': [ENVIRONMENT],
+    'embedded/persistence/lock/owned-disk.ts': [SNAPSHOTS],
+    'embedded/persistence/load/dropped-data.ts': [SNAPSHOTS],
+    'embedded/persistence/load/dataset-loader.ts': [SNAPSHOTS, RDB_INPUT],
+    'embedded/persistence/load/load.ts': [ENVIRONMENT, SNAPSHOTS],
+    'embedded/persistence/load/load-progress-logger.ts': [SNAPSHOTS],
+    'embedded/persistence/load/rdb-input.ts': [SNAPSHOTS],
+    'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS],
+    'embedded/persistence/aof/outdated-aof.ts': [SNAPSHOTS],
+    'embedded/persistence/error-replies.ts': [SNAPSHOTS],
+    'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS, SNAPSHOT_WRITER],
+    'embedded/persistence/disk/save-file.ts': [SNAPSHOT_WRITER],
+    'embedded/persistence/value/rdb-version.ts': [
+      SNAPSHOTS,
+      PAYLOAD,
+      'embedded/engine/script/lua-script-runner.ts',
+    ],
+    'embedded/persistence/value/from-rdb.ts': [PAYLOAD],
+    'embedded/persistence/value/value-writer.ts': [PAYLOAD],
+    'embedded/rdb/dump-payload.ts': [PAYLOAD],
+    'embedded/rdb/file/file-parser.ts': [RDB_INPUT],
+    'embedded/rdb/rdb-reader.ts': [PAYLOAD],
+    'embedded/rdb/rdb-writer.ts': [PAYLOAD],
+    'embedded/rdb/value/read-value.ts': [PAYLOAD],
+  },
+  names: { 'embedded/engine/field-name.ts': ['embedded/engine/plain-reply.ts'] },
+  vectors: {
+    'embedded/persistence/value/vectors-from-rdb.ts': ['embedded/persistence/value/from-rdb.ts'],
+    'embedded/persistence/value/write-vectors.ts': [
+      'embedded/persistence/value/value-writer.ts',
+      'embedded/persistence/snapshot/large-rdb-value.ts',
+    ],
+  },
+  json: {
+    'embedded/persistence/value/json-value.ts': [
+      'embedded/persistence/value/from-rdb.ts',
+      'embedded/persistence/value/value-writer.ts',
+    ],
+  },
+  'key-expiry-index': {
+    'embedded/keyspace/value/key-expiry-index.ts': [
+      'embedded/core/key/field-expiry.ts',
+      'embedded/core/key/active-expiry.ts',
+    ],
+  },
+  hashes: {
+    'embedded/keyspace/value/hash.ts': ['embedded/core/key/field-expiry.ts'],
+    'embedded/core/key/expired-fields.ts': ['embedded/core/key/field-expiry.ts'],
+  },
+  numbers: {
+    'base/number/binary-float.ts': ['base/number/number.ts', 'embedded/core/command/argument.ts'],
+    'base/number/long-double.ts': [
+      'embedded/core/command/argument.ts',
+      'embedded/commands/string/counter.ts',
+    ],
+    'base/number/shortest-double.ts': [
+      'embedded/scripting/to-lua.ts',
+      'embedded/scripting/redis-library.ts',
+      'embedded/wire/encoder.ts',
+    ],
+  },
+  'g-format': { 'base/number/g-format.ts': ['base/number/number.ts'] },
+  'expire-condition': {
+    'embedded/core/key/expire-condition.ts': [
+      'embedded/commands/key/expire.ts',
+      'embedded/commands/hash/expire.ts',
+    ],
+  },
+  'delete-expired-key': {
+    'embedded/core/run/delete-expired-key.ts': ['string/set', 'string/delete', 'key/expire'].map(
+      (name) => `embedded/commands/${name}.ts`,
+    ),
+  },
+  // Needed for MONITOR, inline commands, and scripts with a shebang such as `#!lua flags=no-writes`.
+  words: {
+    'base/split-arguments.ts': [
+      'embedded/core/observe/monitor.ts',
+      'embedded/scripting/shebang.ts',
+      'embedded/scripting/function/library-shebang.ts',
+      'embedded/wire/decoder.ts',
+    ],
+  },
+  digests: {
+    'base/structs/xxh3/xxh3.ts': ['embedded/commands/string/condition.ts'],
+    'base/structs/xxh3/xxh128.ts': ['embedded/commands/stream/idempotency.ts'],
+  },
+  globs: {
+    'base/structs/glob.ts': [
+      'embedded/core/client/pubsub.ts',
+      'embedded/core/command/scan.ts',
+      'embedded/core/acl/selector.ts',
+    ],
+  },
+  sizes: {
+    'embedded/network/message-size.ts': ['embedded/network/connection.ts'],
+    'embedded/keyspace/usage/key-sizes.ts': ['embedded/keyspace/database.ts'],
+    'embedded/core/memory/reply-heap-guard.ts': ['embedded/commands/string/read.ts'],
+    'embedded/core/observe/slow-request.ts': ['embedded/core/observe/observer.ts'],
+  },
+  rights: {
+    'embedded/core/acl/access.ts': ['request-check', 'script-caller', 'script-call-errors'].map(
+      (name) => `embedded/core/run/${name}.ts`,
+    ),
+    'embedded/core/acl/rule-error.ts': ['command-set', 'selector', 'user'].map(
+      (name) => `embedded/core/acl/${name}.ts`,
+    ),
+    'embedded/core/client/acl-check.ts': [
+      'embedded/core/run/request-check.ts',
+      'embedded/core/run/script-caller.ts',
+    ],
+    'embedded/compat/valkey-messages.ts': [
+      'embedded/core/run/request-check.ts',
+      'embedded/core/busy/busy-script.ts',
+      'embedded/persistence/error-replies.ts',
+    ],
+  },
+  events: { 'embedded/core/parameter/keyspace-event.ts': ['embedded/core/key/keyspace.ts'] },
+  'unknown-commands': { 'embedded/compat/unsupported.ts': ['embedded/core/run/executor.ts'] },
+  'internal-errors': {
+    'embedded/core/run/internal-error.ts': [
+      'embedded/core/run/executor.ts',
+      'embedded/network/connection.ts',
+    ],
+  },
+  waits: {
+    'embedded/core/run/blocking.ts': ['embedded/core/run/executor.ts'],
+    'embedded/core/run/queued-request.ts': ['embedded/core/run/executor.ts'],
+  },
+  'newer-servers': {
+    'embedded/core/parameter/version-default.ts': [ENGINE],
+    'embedded/compat/difference.ts': ['embedded/compat/compat.ts'],
+    'embedded/commands/server/newer-info.ts': ['embedded/commands/server/info.ts'],
+    'embedded/core/command/version-difference.ts': ['embedded/core/command/command-table.ts'],
+  },
+  configuration: {
+    'embedded/engine/option/config-option.ts': [ENGINE, 'embedded/engine/option/engine-option.ts'],
+    'embedded/core/parameter/parameter-table.ts': ['embedded/commands/admin/config.ts'],
+    'embedded/core/parameter/other-server-settings.ts': ['embedded/core/parameter/parameter-table.ts'],
+    'embedded/core/client/client-memory.ts': ['embedded/core/memory/memory-limits.ts'],
+    'embedded/keyspace/usage/lfu.ts': ['embedded/core/key/keyspace.ts', 'embedded/core/run/executor.ts'],
+    'embedded/core/memory/eviction.ts': ['embedded/core/memory/memory-limits.ts'],
+  },
+  'race-report': { 'test-tools/race/redis/lock-scripts.ts': ['test-tools/race/redis/request-formatter.ts'] },
+  // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
+  'race-modules': { 'test-tools/race/load/module-loader.ts': ['test-tools/race/explore.ts'] },
+  replication: { [REPLICATION]: [ENVIRONMENT] },
+  replica: {
+    'embedded/replication/state/info.ts': [REPLICATION, 'embedded/replication/master/connected-replicas.ts'],
+    'embedded/replication/master/remote-replica.ts': ['embedded/replication/master/connected-replicas.ts'],
+    'embedded/replication/replica/follower.ts': [REPLICATION],
+    'embedded/replication/replica/local-link.ts': [REPLICATION],
+    'embedded/replication/replica/remote-master.ts': [REPLICATION],
+  },
+  cluster: {
+    'embedded/topology/cluster-option.ts': [CLUSTER],
+    'embedded/topology/ioredis-connector.ts': [CLUSTER, 'test-tools/intercept/redis/ioredis.ts'],
+    'embedded/cluster/gossip/tick.ts': [CLUSTER],
+    'embedded/cluster/node/bus.ts': [CLUSTER],
+    'embedded/cluster/node/initial-state.ts': [CLUSTER],
+    'embedded/cluster/local-node.ts': ['embedded/topology/cluster-node.ts'],
+    'embedded/cluster/state/member.ts': ['embedded/topology/cluster-node.ts'],
+    'embedded/topology/server.ts': ['embedded/topology/cluster-node.ts', REPLICA_SET],
+    'embedded/sentinel/network.ts': [REPLICA_SET],
+    'embedded/topology/replica-set-node.ts': [REPLICA_SET],
+    'embedded/topology/replica-set-option.ts': [REPLICA_SET],
+    'embedded/topology/sentinel-node.ts': [REPLICA_SET],
+  },
+};

@@ -1,0 +1,126 @@
+/**
+ * Produces an engine's replication stream. A master writes its effects into it, and a replica relays its master's
+ * stream byte for byte. In-process replicas get the parsed commands, and remote replicas get the bytes.
+ */
+import type { World } from '../../../base/world.ts';
+import type { EffectGroup } from '../../core/command/effect.ts';
+import { ANY_DATABASE, CommandStream } from '../../wire/command-stream.ts';
+import type { ReplicationHistory } from './replication-history.ts';
+
+/** One command or transaction in the replication stream. */
+export interface StreamUnit {
+  readonly group: EffectGroup;
+  readonly bytes: Buffer;
+  /**
+   * When the master wrote the unit. It uses the monotonic clock, so that changing the wall clock doesn't affect
+   * simulated lag.
+   */
+  readonly atMs: number;
+}
+
+/** A replica in this process. */
+export interface LocalFollower {
+  enqueue(unit: StreamUnit): void;
+}
+
+/** Output is buffered until the end of the event loop turn, or until it reaches this size. */
+const FLUSH_BYTES = 64 * 1024;
+
+export class ReplicationFeed {
+  readonly #history: ReplicationHistory;
+  readonly #world: World;
+  readonly #commands = new CommandStream('replicas');
+  readonly #followers = new Set<LocalFollower>();
+  /** Sends bytes to the remote replicas. Undefined if there are none. */
+  #send: ((bytes: Buffer) => void) | undefined;
+  #isFlushScheduled = false;
+
+  constructor(history: ReplicationHistory, world: World, selectsInTransaction = false) {
+    this.#commands.selectsBeforeMulti = !selectsInTransaction;
+    this.#history = history;
+    this.#world = world;
+  }
+
+  get offset(): number {
+    return this.#history.offset + this.#commands.writer.length;
+  }
+
+  /** The database that is currently selected in the stream, or 0 if none is. */
+  get database(): number {
+    return Math.max(0, this.#commands.database);
+  }
+
+  /** Whether any replica is reading the stream. */
+  get hasReaders(): boolean {
+    return this.#followers.size > 0 || this.#send !== undefined;
+  }
+
+  addFollower(follower: LocalFollower): void {
+    this.#followers.add(follower);
+  }
+
+  removeFollower(follower: LocalFollower): void {
+    this.#followers.delete(follower);
+  }
+
+  /** Sets the function that receives all further bytes for remote replicas. */
+  setRemoteSender(send: ((bytes: Buffer) => void) | undefined): void {
+    this.flush();
+    this.#send = send;
+  }
+
+  /** Marks the point where a freshly synced replica starts reading. The next command is preceded by a SELECT. */
+  markReaderStart(): void {
+    this.flush();
+    this.#commands.forceNextSelect();
+  }
+
+  /** Writes the effects of one command, script or transaction. */
+  write(group: EffectGroup, atMs: number): void {
+    const count = this.#commands.countCommands(group);
+    if (count === 0) return;
+    const { writer } = this.#commands;
+    const start = writer.length;
+    this.#commands.add(group, count);
+    if (this.#followers.size > 0) {
+      const sent = count === group.length ? group : group.filter(({ only }) => only !== 'aof');
+      this.#notifyFollowers({ group: sent, bytes: Buffer.from(writer.view(start)), atMs });
+    }
+    this.#scheduleFlush();
+  }
+
+  /** Writes a command that changes no data, such as PING. */
+  writeControlCommand(argv: EffectGroup[number]['argv'], atMs: number): void {
+    this.write([{ db: ANY_DATABASE, argv }], atMs);
+  }
+
+  /** Relays a unit from this engine's master. */
+  relay(unit: StreamUnit): void {
+    this.#commands.writer.raw(unit.bytes);
+    this.#notifyFollowers(unit);
+    this.#scheduleFlush();
+  }
+
+  flush(): void {
+    const { writer } = this.#commands;
+    if (writer.length === 0) return;
+    const bytes = writer.view();
+    this.#history.append(bytes);
+    this.#send?.(Buffer.from(bytes));
+    writer.clear();
+  }
+
+  #notifyFollowers(unit: StreamUnit): void {
+    for (const follower of this.#followers) follower.enqueue(unit);
+  }
+
+  #scheduleFlush(): void {
+    if (this.#commands.writer.length > FLUSH_BYTES) this.flush();
+    if (this.#send === undefined || this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#world.defer(() => {
+      this.#isFlushScheduled = false;
+      this.flush();
+    });
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * The `fencingTokenChecker` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
+ * than that grant.
+ */
+import { formatInstant } from '../../history/format-time.ts';
+import type { Hold } from '../facts/claim.ts';
+import { groupByResource } from '../facts/overlap.ts';
+import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation.ts';
+
+export const fencingTokenChecker: Checker = {
+  guarantee: 'tokens',
+  description: 'Fencing tokens are unique for a resource and increase from holder to holder.',
+  appliesTo: ({ header }) => header.promises.fenced,
+  *findViolations({ holds }) {
+    const mutexes = holds.filter(({ acquireEvent }) => acquireEvent.limit === 1);
+    for (const ofResource of groupByResource(mutexes).values()) {
+      yield* findMissingTokens(ofResource);
+      yield* findDuplicateTokens(ofResource.filter(({ acquireEvent }) => acquireEvent.mode === 'exclusive'));
+      yield* findDecreasingTokens(ofResource);
+    }
+  },
+};
+
+function* findMissingTokens(holds: readonly Hold[]): Iterable<Violation> {
+  for (const hold of holds)
+    if (hold.granted.token === undefined) yield createViolation([hold], 'without a fencing token');
+}
+
+function* findDuplicateTokens(holds: readonly Hold[]): Iterable<Violation> {
+  const seen = new Map<number, Hold>();
+  for (const hold of holds) {
+    const { token } = hold.granted;
+    if (token === undefined) continue;
+    const before = seen.get(token);
+    if (before !== undefined)
+      yield createViolation([before, hold], `with fencing token ${token}, but ${describeGrant(before)}`);
+    seen.set(token, before ?? hold);
+  }
+}
+
+/**
+ * Finds grants whose fencing token is smaller than a token that had already been granted when the lock was requested.
+ * Readers may share a token with each other and with the preceding writer.
+ */
+function* findDecreasingTokens(holds: readonly Hold[]): Iterable<Violation> {
+  const asking = [...holds].sort((a, b) => a.acquireEvent.at - b.acquireEvent.at);
+  const largest: { exclusive: Hold | undefined; shared: Hold | undefined } = {
+    exclusive: undefined,
+    shared: undefined,
+  };
+  let next = 0;
+  for (const hold of asking) {
+    for (; (holds[next]?.granted.at ?? Number.POSITIVE_INFINITY) < hold.acquireEvent.at; next++) {
+      const earlier = holds[next] as Hold;
+      if (tokenOf(earlier) > tokenOf(largest[earlier.acquireEvent.mode]))
+        largest[earlier.acquireEvent.mode] = earlier;
+    }
+    const before = findEarlierLargerGrant(hold, largest);
+    if (before !== undefined)
+      yield createViolation(
+        [before, hold],
+        `with fencing token ${tokenOf(hold)}, but ${describeGrant(before)}`,
+      );
+  }
+}
+
+function findEarlierLargerGrant(
+  hold: Hold,
+  { exclusive, shared }: { readonly exclusive: Hold | undefined; readonly shared: Hold | undefined },
+): Hold | undefined {
+  const token = hold.granted.token;
+  if (token === undefined) return undefined;
+  if (hold.acquireEvent.mode === 'shared') return token < tokenOf(exclusive) ? exclusive : undefined;
+  if (token < tokenOf(exclusive)) return exclusive;
+  return token < tokenOf(shared) ? shared : undefined;
+}
+
+function tokenOf(hold: Hold | undefined): number {
+  return hold?.granted.token ?? -1;
+}
+
+function describeGrant({ acquireEvent, granted }: Hold): string {
+  return `${acquireEvent.client} already got token ${granted.token} at ${formatInstant(granted.at)}`;
+}
+
+function createViolation(holds: readonly Hold[], what: string): Violation {
+  const last = holds.at(-1) as Hold;
+  const { client, resource } = last.acquireEvent;
+  return {
+    promise: 'tokens',
+    // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.
+    sinceUs: 0,
+    atUs: last.granted.at,
+    untilUs: last.granted.at,
+    locks: holds.map(({ name }) => name),
+    resource,
+    sentence: `${client} acquires ${resource} at ${formatInstant(last.granted.at)} ${what}.`,
+    reliesOn: DATA_LOSS_ASSUMPTIONS,
+  };
+}

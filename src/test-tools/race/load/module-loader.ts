@@ -1,0 +1,134 @@
+/**
+ * Reloads the application's modules for every run of a caller, so that each has its own clients, caches and counters.
+ * CommonJS packages, Node's built-in modules and the test's mocks are shared.
+ */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { createPathsMatcher, getTsconfig, type PathsMatcher } from 'get-tsconfig';
+import type { World } from '../../../base/world.ts';
+import { type LoadMethod, resolveModule } from '../../simulation/es-module/resolve.ts';
+import { detectFileKind } from '../../simulation/es-module/translate.ts';
+import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
+import { type Network, NO_NETWORK } from '../../simulation/network.ts';
+import type { Frame } from '../runtime/call-site.ts';
+import { findMock } from './module-mocks.ts';
+import { Transpiler } from './transpiler.ts';
+
+const NODE_MODULES_PATTERN = /[\\/]node_modules[\\/]/;
+/** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
+const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
+
+export class ModuleLoader {
+  /** Called when a shared package has been imported for the first time, before the application can use it. */
+  onPackageLoaded = (): void => {};
+  readonly #entry: string;
+  readonly #env: NodeJS.ProcessEnv;
+  readonly #aliases: PathsMatcher | undefined;
+  readonly #transpiler: Transpiler;
+  readonly #compiledFiles: CompiledFiles = new Map();
+  readonly #visited = new Set<string>();
+  readonly #packages = new Set<string>();
+  readonly #mocks = new Map<string, unknown>();
+  /** The modules with top-level await, dependencies first. */
+  readonly #asyncModules: string[] = [];
+
+  /** @throws Error if the file doesn't exist */
+  constructor(file: string | URL, env: NodeJS.ProcessEnv) {
+    const path = /^file:/.test(String(file)) ? fileURLToPath(file) : resolve(String(file));
+    if (!existsSync(path))
+      throw new Error(
+        `load: there is no file ${path}. A path is relative to the working directory. For one relative to the test, use new URL('./file.ts', import.meta.url)`,
+      );
+    this.#entry = createRequire(path).resolve(realpathSync(path));
+    this.#env = env;
+    // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
+    const tsconfig = tryOrUndefined(() => getTsconfig(path));
+    this.#aliases = (tsconfig && tryOrUndefined(() => createPathsMatcher(tsconfig))) ?? undefined;
+    this.#transpiler = new Transpiler(tsconfig?.config.compilerOptions ?? {});
+  }
+
+  /** Looks for mocks and top-level await among the imports. Must be called before `load`. */
+  async prepare(): Promise<void> {
+    await this.#scanImports(this.#entry);
+  }
+
+  /**
+   * Loads a fresh copy of the module. The exports are wrapped in an object, because `await` would treat a module that
+   * exports `then` as a promise.
+   */
+  async load(world: World, network: Network = NO_NETWORK): Promise<{ readonly exports: unknown }> {
+    const graph = new ModuleGraph(world, {
+      network,
+      compiled: this.#compiledFiles,
+      env: this.#env,
+      provideExports: (name) => this.#findSharedModule(name),
+      resolve: (name, from, loadMethod) => this.#resolve(name, from, loadMethod),
+      translate: (source, loader, file) => this.#transpiler.translate(source, loader, file),
+      hasTopLevelAwait: (file) => this.#transpiler.hasTopLevelAwait(file),
+      // Under Jest, change the name so that Jest doesn't apply the source map from its own transform of the file.
+      scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
+    });
+    for (const file of this.#asyncModules) await graph.evaluate(file);
+    return graph.evaluate(this.#entry);
+  }
+
+  mapToSource(frame: Frame): Frame | undefined {
+    return this.#transpiler.mapToSource(frame);
+  }
+
+  #findSharedModule(name: string): unknown {
+    const file = isBuiltin(name) ? `node:${name}` : name;
+    if (this.#mocks.has(file)) return this.#mocks.get(file);
+    if (!isSharedModule(file)) return undefined;
+    const exports: unknown = createRequire(this.#entry)(file);
+    if (!this.#packages.has(file)) this.onPackageLoaded();
+    this.#packages.add(file);
+    return exports;
+  }
+
+  #resolve(name: string, from: string, loadMethod: LoadMethod): string {
+    const isOwnAlias = !/^[./]/.test(name) && !NODE_MODULES_PATTERN.test(from);
+    for (const target of isOwnAlias ? (this.#aliases?.(name) ?? []) : []) {
+      const file = tryOrUndefined(() => resolveModule(target, from, loadMethod));
+      if (file !== undefined) return file;
+    }
+    return resolveModule(name, from, loadMethod);
+  }
+
+  async #scanImports(file: string): Promise<void> {
+    if (this.#visited.has(file)) return;
+    this.#visited.add(file);
+    const mock = await findMock(file);
+    if (mock !== undefined) this.#mocks.set(file, mock.exports);
+    if (mock !== undefined || isBuiltin(file) || isSharedModule(file) || /\.(json|node)$/.test(file)) return;
+    const { loader, isEsModule } = detectFileKind(file);
+    const source = readFileSync(file, 'utf8').replace(/^#!.*/, '');
+    // Ignore errors in this scan, because the import may never run. If it does, `load` reports the error.
+    const code =
+      loader === undefined ? source : tryOrUndefined(() => this.#transpiler.translate(source, loader, file));
+    for (const [, , name = ''] of code?.matchAll(REQUIRE_CALL_PATTERN) ?? []) {
+      const loadMethod = isEsModule ? 'import' : 'require';
+      const dependency = isBuiltin(name)
+        ? name.replace(/^(node:)?/, 'node:')
+        : tryOrUndefined(() => this.#resolve(name, file, loadMethod));
+      if (dependency !== undefined) await this.#scanImports(dependency);
+    }
+    if (this.#transpiler.hasTopLevelAwait(file)) this.#asyncModules.push(file);
+  }
+}
+
+function isSharedModule(file: string): boolean {
+  return isBuiltin(file)
+    ? file !== 'node:module'
+    : NODE_MODULES_PATTERN.test(file) && !detectFileKind(file).isEsModule;
+}
+
+function tryOrUndefined<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,64 @@
+/** Formats Redis commands for people. A script appears by name, because its source would hide its arguments. */
+import { createHash } from 'node:crypto';
+import { formatArgument } from './format-reply.ts';
+import { describeLockScript } from './lock-scripts.ts';
+import type { Argv } from './server.ts';
+
+const EVAL_COMMAND_PATTERN = /^eval(sha)?(_ro)?$/;
+/** Matches a script's first comment if it is short enough to be a name, such as `-- reserve-stock.lua`. */
+const NAME_COMMENT_PATTERN = /^\s*--+ *([\w.:/-]{1,40})(?::| *\r?\n)/;
+const SHA_PREFIX_LENGTH = 7;
+
+/** The name of a command in lower case. EVALSHA counts as EVAL, since clients switch between the two. */
+export function commandName(name: unknown): string {
+  return String(name).toLowerCase().replace('evalsha', 'eval');
+}
+
+export class RequestFormatter {
+  readonly #shaBySource = new Map<string, string>();
+  readonly #scriptNameBySha = new Map<string, string>();
+
+  /** Records the name that a client library has for a script. */
+  nameScript(sha: string, name: string): void {
+    this.#scriptNameBySha.set(sha, name);
+  }
+
+  /**
+   * Formats a command. Script names are learned over time, so pass `useNames: false` if the result is compared between
+   * schedules.
+   */
+  format(argv: Argv, useNames: boolean): string {
+    const [name = '', first = '', ...rest] = argv;
+    const upper = name.toUpperCase();
+    const match = EVAL_COMMAND_PATTERN.exec(name.toLowerCase());
+    if (match !== null) {
+      const sha = match[1] === undefined ? this.#sha(first) : first;
+      const lockText = useNames ? describeLockScript(sha, argv.slice(3, 3 + Number(rest[0]))) : undefined;
+      if (lockText !== undefined) return lockText;
+      const script = this.#scriptName(sha, useNames);
+      return [
+        upper.replace('SHA', ''),
+        script,
+        ...rest.slice(1).map((word) => formatArgument(word as Argv[0])),
+      ].join(' ');
+    }
+    if (upper === 'SCRIPT' && first.toUpperCase() === 'LOAD')
+      return `SCRIPT LOAD ${this.#scriptName(this.#sha(rest[0] ?? ''), useNames)}`;
+    return [upper, ...argv.slice(1).map(formatArgument)].join(' ');
+  }
+
+  #sha(source: string): string {
+    const known = this.#shaBySource.get(source);
+    if (known !== undefined) return known;
+    const sha = createHash('sha1').update(source, 'latin1').digest('hex');
+    this.#shaBySource.set(source, sha);
+    const name = NAME_COMMENT_PATTERN.exec(source)?.[1];
+    if (name !== undefined && !this.#scriptNameBySha.has(sha)) this.#scriptNameBySha.set(sha, name);
+    return sha;
+  }
+
+  #scriptName(sha: string, useNames: boolean): string {
+    const name = useNames ? this.#scriptNameBySha.get(sha) : undefined;
+    return `<${name ?? `script ${sha.slice(0, SHA_PREFIX_LENGTH)}`}>`;
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * Decides which passages of time are worth exploring, from what earlier schedules have shown about the callers' timers.
+ *
+ * Commands take no time, so that no timeout fires and no lock expires just because a caller was slow. Sleeping callers
+ * still overlap, because a request can arrive at any moment: a caller may start so that it wakes together with another.
+ * The only exception is one short latency in each schedule.
+ */
+import { type Actor, callerLetter } from '../runtime/actor.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import type { Move } from './move.ts';
+
+/** How long an operation that is ready may wait for another caller's timer. */
+const MAX_LATENCY_MS = 20;
+/** How many of each caller's sleeps are lined up with those of the others. */
+const MAX_ALIGNED_WAKE_UPS = 3;
+
+export class TimerPolicy {
+  /** Explains why the work behind a caller's timer isn't part of the schedules. */
+  coverageWarning: string | undefined;
+  readonly #runtime: RaceRuntime;
+  /** For each caller, the times since its start at which it wakes when it runs alone. */
+  readonly #wakeUpsByCaller = new Map<number, readonly number[]>();
+  /** How long after it has returned a caller may still send something, as a debounced write does. */
+  #trailingWorkMs = 0;
+  #includesTrailingWork = false;
+
+  constructor(stage: RaceRuntime) {
+    this.#runtime = stage;
+  }
+
+  get hasFoundTrailingWork(): boolean {
+    return this.#trailingWorkMs > 0;
+  }
+
+  /** Whether schedules continue with the timers of callers that have returned. */
+  get exploresTrailingWork(): boolean {
+    return this.#includesTrailingWork && this.#trailingWorkMs > 0;
+  }
+
+  /**
+   * Makes later schedules do so, and returns whether that changes them. They don't at first, because such a timer may
+   * delete the evidence of a race, or let it expire.
+   */
+  includeTrailingWork(): boolean {
+    if (this.#includesTrailingWork || this.#trailingWorkMs === 0) return false;
+    this.#includesTrailingWork = true;
+    return true;
+  }
+
+  /** Returns when a timer next wakes an actor. Timers that outlast its work, such as unused timeouts, are ignored. */
+  wakesAtMs(actor: Actor): number {
+    const atMs = actor.hasCrashed ? Number.POSITIVE_INFINITY : this.#runtime.clock.wakesAtMs(actor);
+    const isOver =
+      actor.role === 'client' &&
+      actor.isFinished &&
+      atMs > actor.endedAtMs + (this.exploresTrailingWork ? this.#trailingWorkMs : 0);
+    return isOver ? Number.POSITIVE_INFINITY : atMs;
+  }
+
+  /** Records that a caller has sent something now, although it has returned. */
+  recordTrailingWork(actor: Actor): void {
+    const tailMs = this.#runtime.clock.elapsedMs - actor.endedAtMs;
+    this.#runtime.hasLearned ||= this.#includesTrailingWork && tailMs > this.#trailingWorkMs;
+    this.#trailingWorkMs = Math.max(this.#trailingWorkMs, tailMs);
+  }
+
+  /** Ends all later schedules as soon as the callers have returned. */
+  abandonTrailingWork(gap: string): void {
+    this.coverageWarning = gap;
+    this.#trailingWorkMs = 0;
+    this.#runtime.hasLearned = true;
+  }
+
+  reportEndlessTrailingWork({ index }: Actor): void {
+    this.abandonTrailingWork(
+      `caller ${callerLetter(index)} leaves a timer that keeps sending commands after it has returned, and those weren't checked. Clear the timer before the caller returns, or move that work to \`background\``,
+    );
+  }
+
+  /** Records that a caller has woken now, while no other one was under way. */
+  recordWakeUp({ index, startedAtMs }: Actor): void {
+    const known = this.#wakeUpsByCaller.get(index) ?? [];
+    const ms = this.#runtime.clock.elapsedMs - startedAtMs;
+    if (known.length >= MAX_ALIGNED_WAKE_UPS || known.includes(ms)) return;
+    this.#wakeUpsByCaller.set(index, [...known, ms]);
+    this.#runtime.hasLearned = true;
+  }
+
+  /** Whether two callers sleep for the same times. With jitter, even two calls of one function don't. */
+  haveSameWakeUps(one: number, other: number): boolean {
+    return String(this.#wakeUpsByCaller.get(one)) === String(this.#wakeUpsByCaller.get(other));
+  }
+
+  /** Returns the starts within the next `waitMs` that let `caller` wake at the same time as one of `sleepers`. */
+  listAlignedStarts(caller: number, sleepers: readonly Actor[], waitMs: number): readonly Move[] {
+    const targets = sleepers.flatMap((actor) => [
+      this.wakesAtMs(actor),
+      ...(this.#wakeUpsByCaller.get(actor.index) ?? []).map((ms) => actor.startedAtMs + ms),
+    ]);
+    const { elapsedMs } = this.#runtime.clock;
+    const delays = (this.#wakeUpsByCaller.get(caller) ?? []).flatMap((ms) =>
+      targets.map((atMs) => atMs - ms - elapsedMs),
+    );
+    return [...new Set(delays)]
+      .filter((afterMs) => afterMs > 0 && afterMs < waitMs)
+      .map((afterMs) => ({ kind: 'start', caller, afterMs }));
+  }
+
+  /** Returns how long the operations that are ready must wait for a sleeping caller to wake, if that is plausible. */
+  findLatencyMs(actors: readonly Actor[]): number | undefined {
+    const atMs = Math.min(...actors.map((actor) => this.wakesAtMs(actor)));
+    const ms = atMs - this.#runtime.clock.elapsedMs;
+    if (ms > MAX_LATENCY_MS) return undefined;
+    // The timer of a caller that waits for something else too is a timeout.
+    const onlySleeps = ({ role, pending, openCalls, blockedSteps, isSubscribed }: Actor) =>
+      role === 'client' && pending.length + openCalls.size + blockedSteps.size === 0 && !isSubscribed;
+    return actors.every((actor) => this.wakesAtMs(actor) > atMs || onlySleeps(actor)) ? ms : undefined;
+  }
+}

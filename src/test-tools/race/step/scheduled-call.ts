@@ -1,0 +1,219 @@
+/**
+ * One query, or one call of an async method in `steps`. It begins when the scheduler picks it, and its step lasts until it settles.
+ *
+ * A call with a callback, such as `db.transaction(async (tx) => …)`, is split: the first step ends when the callback is called,
+ * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
+ */
+import type { Access, Actor, CallStack, Step } from '../runtime/actor.ts';
+import { isThenable } from '../runtime/format-value.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import {
+  type CallDescription,
+  changedNothing,
+  describeError,
+  describeResult,
+  isConnection,
+  mayHaveChangedNothing,
+} from './call-description.ts';
+
+/**
+ * All databases and objects in `steps` are treated as one shared resource, because two of them may be backed by the same
+ * database.
+ */
+export const STEPS_RESOURCE = 'databases and `steps`';
+
+const CRASHED_MESSAGE = 'the caller has crashed';
+
+export interface CallOptions {
+  readonly name: string;
+  readonly lane: object;
+  readonly description: CallDescription;
+  /** Whether the lane may serve several calls at once. A single database connection doesn't. */
+  readonly isUnordered: boolean;
+  readonly store: Access['store'];
+  readonly args: readonly unknown[];
+  /** For a lazy query, which only runs when it is awaited: the call stack of the code that built the query earlier. */
+  readonly stack?: CallStack | undefined;
+  /** Makes the real call. */
+  invoke(args: readonly unknown[]): unknown;
+  /** Called with each connection or transaction that the call hands out. */
+  onConnection?(connection: object): void;
+  /** Extracts the part of a result that says what the call did. */
+  readonly summarize?: ((result: unknown) => unknown) | undefined;
+}
+
+export class ScheduledCall {
+  /** Resolves or rejects with the result of the real call, once the scheduler has let that call run. */
+  readonly promise: Promise<unknown>;
+  readonly #runtime: RaceRuntime;
+  readonly #actor: Actor;
+  readonly #options: CallOptions;
+  readonly #stack: CallStack | undefined;
+  #step: Step | undefined;
+  #lastStep: Step | undefined;
+  #hasReturned = false;
+  #returnsPromise = false;
+
+  constructor(stage: RaceRuntime, actor: Actor, terms: CallOptions) {
+    this.#runtime = stage;
+    this.#actor = actor;
+    this.#options = terms;
+    this.#stack = terms.stack ?? stage.captureStack();
+    this.promise = new Promise((resolve) => {
+      this.#enqueueOperation(terms.name, terms.description.text, (step) => resolve(this.#invoke(step)));
+    });
+  }
+
+  #enqueueOperation(name: string, text: string, proceed: (step: Step) => void): void {
+    const { lane, isUnordered, store, args, description: call } = this.#options;
+    this.#actor.addPending({
+      kind: 'call',
+      lane,
+      isUnordered,
+      sharedQueuePosition:
+        store === 'database' && !isUnordered ? this.#runtime.takeQueuePosition(lane) : undefined,
+      name,
+      access: () => ({ store }),
+      stack: this.#stack,
+      isReady: () => true,
+      allowsFault: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
+      describe: () => text,
+      run: (step) => {
+        this.#beginStep(step);
+        proceed(step);
+      },
+    });
+  }
+
+  #beginStep(step: Step): void {
+    this.#step = step;
+    this.#lastStep = step;
+    this.#actor.openCalls.add(step);
+    this.#runtime.openCalls++;
+    // Even a SELECT may write, through a function or a view, so every call conflicts with every other.
+    step.footprint.writes.add(STEPS_RESOURCE);
+    step.footprint.intents.add(STEPS_RESOURCE);
+  }
+
+  #finishStep(reply: () => string): void {
+    const step = this.#step;
+    if (step === undefined) return;
+    this.#step = undefined;
+    // Format the reply now, because the caller may modify the result before the report is written.
+    const text = this.#runtime.isTracing ? reply() : '';
+    step.reply = () => text;
+    this.#actor.openCalls.delete(step);
+    this.#actor.activityCount++;
+    this.#runtime.openCalls = Math.max(0, this.#runtime.openCalls - 1);
+    this.#runtime.recordActivity();
+  }
+
+  async #invoke(step: Step): Promise<unknown> {
+    const { args, description, invoke, onConnection, summarize } = this.#options;
+    const callback = findCallback(args);
+    const given = callback === undefined ? args : [...args.slice(0, -1), this.#wrapCallback(callback)];
+    try {
+      const result = await this.#runtime.run({ actor: this.#actor, isInsideCall: true, step }, () => {
+        const returned = invoke(given);
+        this.#hasReturned = true;
+        this.#returnsPromise = isThenable(returned);
+        // A lazy query only starts when `then` is called, so call it here, inside the async context of this step.
+        return isThenable(returned)
+          ? new Promise((resolve, reject) => returned.then(resolve, reject))
+          : returned;
+      });
+      // A method that takes a Node-style callback finishes when it calls the callback, not when it returns.
+      if (given !== args && !this.#returnsPromise) return result;
+      if (isConnection(result)) onConnection?.(result);
+      const summary = summarize === undefined ? result : summarize(result);
+      if (given === args) this.#recordWrite(summary);
+      this.#finishStep(() => describeResult(description, summary));
+      if (step.fault === 'lost reply')
+        throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
+      return result;
+    } catch (error) {
+      this.#finishStep(() => describeError(error));
+      throw error;
+    } finally {
+      // For a transaction, the step that ends the call is the one that commits.
+      const last = this.#lastStep;
+      if (last?.isLate && this.#step === undefined && (given === args || this.#returnsPromise))
+        await new Promise<void>((resolve) => this.#runtime.lateReplies.deliver(last, resolve));
+      // A crashed caller must not continue, so hold its result until the schedule is over.
+      if (this.#actor.hasCrashed && this.#actor.isScheduled)
+        await new Promise<void>((resolve) =>
+          this.#enqueueOperation('resume', '', () => resolve(this.#finishStep(() => ''))),
+        );
+    }
+  }
+
+  #recordWrite(result: unknown): void {
+    const { text, isWrite } = this.#options.description;
+    if (!isWrite || changedNothing(result)) return;
+    const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
+    this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
+  }
+
+  #wrapCallback(callback: Callback): Callback {
+    const actor = this.#actor;
+    const { description, onConnection } = this.#options;
+    return (...args) => {
+      const [error, result] = args;
+      const isNodeStyle = error === undefined || error === null;
+      if (isNodeStyle) this.#recordWrite(result);
+      this.#finishStep(() => (isNodeStyle ? describeResult(description, result) : 'begins'));
+      // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
+      // locks.
+      if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED_MESSAGE));
+      for (const each of args) if (isConnection(each)) onConnection?.(each);
+      if (this.#hasReturned && !this.#returnsPromise)
+        return this.#runtime.lateReplies.deliver(this.#lastStep, () =>
+          this.#runtime.run({ actor }, () => callback(...args)),
+        );
+      const writesBefore = actor.writes.length;
+      const returned = this.#runtime.run({ actor }, () => callback(...args));
+      return isThenable(returned) && this.#returnsPromise
+        ? this.#scheduleCommit(returned, writesBefore)
+        : returned;
+    };
+  }
+
+  #scheduleCommit(body: PromiseLike<unknown>, writesBefore: number): Promise<unknown> {
+    const actor = this.#actor;
+    const { name } = this.#options;
+    return new Promise((resolve, reject) => {
+      const rollBack = (error: unknown) => {
+        actor.writes.length = Math.min(actor.writes.length, writesBefore);
+        reject(error);
+      };
+      const onCrash = () => rollBack(new Error(CRASHED_MESSAGE));
+      actor.onCrash.push(onCrash);
+      const finish = (verb: string, proceed: () => void) => {
+        const run = () => {
+          actor.onCrash.splice(actor.onCrash.indexOf(onCrash) >>> 0, 1);
+          proceed();
+        };
+        if (actor.isScheduled) this.#enqueueOperation(`${name} ${verb}`, `${name} ${verb}`, run);
+        else run();
+      };
+      body.then(
+        (value) => finish('commits', () => resolve(value)),
+        (error) => finish('rolls back', () => rollBack(error)),
+      );
+    });
+  }
+}
+
+type Callback = (...args: unknown[]) => unknown;
+
+/**
+ * Returns the last argument if it is a callback. A class, such as an ORM's entity, is looked up by identity and must
+ * not be wrapped. A class that was compiled to a plain function can only be told by its capitalised name.
+ */
+export function findCallback(args: readonly unknown[]): Callback | undefined {
+  const last = args.at(-1);
+  if (typeof last !== 'function') return undefined;
+  const prototype = Object.getOwnPropertyDescriptor(last, 'prototype');
+  const isClass = prototype !== undefined && (!prototype.writable || /^[A-Z]/.test(last.name));
+  return isClass ? undefined : (last as Callback);
+}

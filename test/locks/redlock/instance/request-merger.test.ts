@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest';
+import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
+import type { Request } from '../../../../src/locks/redlock/core/request.ts';
+import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
+
+const HEAD = { keys: 'record', args: ['head'] } as const;
+const part = (name: string, script: Request['script'] = 'acquire') => ({
+  request: { script, keys: [name], args: [`to ${name}`] },
+});
+
+describe('the keys and arguments of a batched script call', () => {
+  it("list the server's lock metadata key, the common arguments, and then each request", () => {
+    const words = buildCallArguments(new RequestMerger().join([part('a'), part('b')]), HEAD, 'record');
+    expect(words).toEqual({ head: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
+    expect(buildCallArguments(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
+    const { keys } = buildCallArguments(part('a').request, { keys: 'witness', args: [] }, 'record');
+    expect(keys).toEqual(['record', 'record:memory', 'a']);
+  });
+
+  it('are built only once for instances that get the same requests', () => {
+    const joiner = new RequestMerger();
+    const [a, b, c] = [part('a'), part('b'), part('c', 'release')];
+    const first = joiner.join([a, b]);
+    joiner.join([c, c]);
+    expect(joiner.join([{ request: a.request }, b])).toBe(first);
+    for (const others of [[a], [b, a], [a, b, b]]) expect(joiner.join(others)).not.toBe(first);
+  });
+});

@@ -1,0 +1,43 @@
+import { describe, expect, it } from 'vitest';
+import { decodeLink, encodeLink, type LinkState } from '../../../../src/script-tools/playground/page/link.ts';
+
+const SERVERS = ['', 'valkey-9.1'];
+const SAVED: LinkState = {
+  script: "return 'ä€😀'",
+  functionName: '',
+  keys: 'a "b c"',
+  args: '',
+  data: 'SET a 1\n'.repeat(1000),
+  server: 'valkey-9.1',
+  nowMs: 1e12,
+  step: 1,
+  example: 'stock',
+  typed: 'GET a',
+  file: 'lua/a.lua',
+};
+
+describe('a playground share link', () => {
+  it('encodes the whole state in at most about 400 characters', async () => {
+    const link = await encodeLink(SAVED);
+    expect(link).toMatch(/^#1\.[\w-]{100,400}$/);
+    expect(await decodeLink(link, SERVERS)).toEqual({ state: SAVED });
+  });
+
+  it('from a newer version restores the supported fields and shows a warning', async () => {
+    const newer = { ...SAVED, server: 'redis-12.0', clients: [1], step: 'last' } as never;
+    const link = (await encodeLink(newer)).replace('#1.', '#2.');
+    expect(await decodeLink(link, SERVERS)).toEqual({
+      state: { ...SAVED, server: '', step: undefined },
+      problem: expect.stringMatching(/newer version/),
+    });
+  });
+
+  it.each([
+    ['truncated', async () => (await encodeLink(SAVED)).slice(0, -20), /broken/],
+    ['an unrelated URL fragment', async () => '#top', /broken/],
+    ['missing its script', async () => encodeLink({ keys: 'a' } as never), /broken/],
+    ['in an unknown encoding', async () => '#7.AAAA', /newer version/],
+  ])('returns an error message instead of a state when it is %s', async (_title, link, problem) => {
+    expect(await decodeLink(await link(), SERVERS)).toEqual({ problem: expect.stringMatching(problem) });
+  });
+});
