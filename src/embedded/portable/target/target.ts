@@ -9,7 +9,7 @@
  * target.rules['undeclared-key']; // the equivalent for rules about keys
  * ```
  *
- * A result of undefined means that the target allows the use. To judge what a script did at run time, see ../judge.ts.
+ * A result of undefined means that the target allows the use. To check what a script did at run time, see ../predict-response.ts.
  */
 import { nearestName } from '../../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';

@@ -11,8 +11,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
-import { AofFileError, ManualWorld } from '../../../../src/index.ts';
+import { AofFileError } from '../../../../src/index.ts';
 import { until } from '../../../support/until.ts';
 
 let dir = '';
@@ -175,7 +176,7 @@ describe('a data directory with an AOF', () => {
 
   it('replays writes to a key that has since expired without reviving it', async () => {
     // The clock stands still in the past, so the key expires only after the restart.
-    const engine = await open({ appendonly: true, world: new ManualWorld({ nowMs: 1_000_000 }) });
+    const engine = await open({ appendonly: true, world: new ManualWorld({ startMs: 1_000_000 }) });
     engine.call('SET', 'n', 1, 'PX', 5);
     expect(engine.call('INCR', 'n')).toBe(2);
     await engine.close();
