@@ -38,10 +38,10 @@ export async function fetchRunIdIfFsyncAlways(send: Send): Promise<string | unde
 
 /** Parses the reply to CONFIG GET: an array in RESP2, or a map in RESP3, which each client converts differently. */
 export function parseConfigReply(answer: unknown): ReadonlyMap<string, string> {
-  const words = Array.isArray(answer)
+  const args = Array.isArray(answer)
     ? answer
     : [...(answer instanceof Map ? answer : Object.entries(Object(answer)))].flat();
   const settings = new Map<string, string>();
-  for (let i = 0; i < words.length; i += 2) settings.set(String(words[i]), String(words[i + 1]));
+  for (let i = 0; i < args.length; i += 2) settings.set(String(args[i]), String(args[i + 1]));
   return settings;
 }

@@ -22,7 +22,7 @@ import { type AofConnection, createEvaluateOnDisk } from './wait-aof.ts';
 export interface EmbeddedEngine {
   /** @deprecated This is internal to tidelock. Pass an `Engine` instead of building such an object. */
   readonly core?: object;
-  call?(...words: string[]): unknown;
+  call?(...args: string[]): unknown;
   evalsha(sha1: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
   eval(source: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
 }
@@ -37,7 +37,7 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
       withConnection: (use) => withSession(core, use),
       onLost: () => {},
     }),
-    ...serverQueriesOf(async (words) => engine.call?.(...words)),
+    ...serverQueriesOf(async (args) => engine.call?.(...args)),
   };
 }
 
@@ -60,8 +60,8 @@ export function evaluateInEngine(
 async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
   let answer = (_: Reply) => {};
   const session = core.clients.open({ ...SYNCHRONOUS_PEER, answer: (reply) => answer(reply) });
-  const send: Send = async (words) => {
-    const argv = words.map(fromText);
+  const send: Send = async (args) => {
+    const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
     const problem = core.logSync.beforeReplies?.();
     return toPlainText(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));

@@ -7,7 +7,7 @@
 /** The command class of ioredis 5 and 6 and of iovalkey, which users may instantiate and extend. */
 export type CommandClass = new (
   name: string,
-  words: readonly string[],
+  args: readonly string[],
   options: { readonly replyEncoding: 'utf8'; readonly keyPrefix?: string },
 ) => { args: readonly unknown[]; toWritable(socket: object): string | Buffer };
 
@@ -127,16 +127,16 @@ function separatorOf(length: number): string {
 }
 
 /** Uses `join`, which allocates one string. Concatenation would allocate one for each part, and then flatten them. */
-function encodeArguments(words: readonly string[], countsBytes: boolean): string {
-  const parts = new Array<string>(2 * words.length + 2);
-  parts[0] = `*${words.length + 1}${ENCODED_COMMAND_NAME}`;
-  for (let i = 0; i < words.length; i++) {
-    const word = words[i] as string;
-    const length = countsBytes ? Buffer.byteLength(word) : word.length;
+function encodeArguments(args: readonly string[], countsBytes: boolean): string {
+  const parts = new Array<string>(2 * args.length + 2);
+  parts[0] = `*${args.length + 1}${ENCODED_COMMAND_NAME}`;
+  for (let i = 0; i < args.length; i++) {
+    const arg = args[i] as string;
+    const length = countsBytes ? Buffer.byteLength(arg) : arg.length;
     parts[2 * i + 1] =
       length < SEPARATOR_BY_LENGTH.length ? (SEPARATOR_BY_LENGTH[length] as string) : separatorOf(length);
-    parts[2 * i + 2] = word;
+    parts[2 * i + 2] = arg;
   }
-  parts[2 * words.length + 1] = '\r\n';
+  parts[2 * args.length + 1] = '\r\n';
   return parts.join('');
 }

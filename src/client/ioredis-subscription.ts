@@ -23,7 +23,7 @@ export interface DuplicableClient {
 
 /** The part of a Cluster that is used here. */
 export interface NodeMap {
-  eval(source: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;
+  eval(source: string, numberOfKeys: number, ...args: string[]): Promise<unknown>;
   /** For each slot, the addresses of its nodes; the first is the master. */
   readonly slots?: readonly (readonly string[] | undefined)[];
   nodes(role: 'master'): readonly DuplicableClient[];
@@ -31,10 +31,10 @@ export interface NodeMap {
 
 interface SubscribingClient {
   readonly status?: string;
-  on(event: string, listener: (...words: string[]) => void): unknown;
+  on(event: string, listener: (...args: string[]) => void): unknown;
   connect(): Promise<unknown>;
   disconnect(): void;
-  call(...words: string[]): Promise<unknown>;
+  call(...args: string[]): Promise<unknown>;
   subscribe(channel: string): Promise<unknown>;
   unsubscribe(channel: string): Promise<unknown>;
   ssubscribe?(channel: string): Promise<unknown>;
@@ -90,7 +90,7 @@ export async function openProbeConnection(
   const connection = duplicateUntilAborted(client, signal);
   connection.on('error', () => {});
   await connection.connect();
-  return { send: (words) => connection.call(...words), isOpen: () => connection.status !== 'end' };
+  return { send: (args) => connection.call(...args), isOpen: () => connection.status !== 'end' };
 }
 
 function duplicateUntilAborted(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
@@ -110,8 +110,7 @@ async function openSubscriberConnection(
   const connection = duplicateUntilAborted(client, signal);
   // `moved` means that the slot has a new master, which cancels the subscription.
   for (const event of ['error', 'close', 'end', 'moved']) connection.on(event, onLost);
-  for (const event of ['message', 'smessage'])
-    connection.on(event, onMessage as (...words: string[]) => void);
+  for (const event of ['message', 'smessage']) connection.on(event, onMessage as (...args: string[]) => void);
   await connection.connect();
   const plain: SubscribedConnection = {
     subscribe: (channel) => connection.subscribe(channel),

@@ -24,8 +24,8 @@ const LEAVE_REPLICA_EVERY_MS = 5_000;
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
-  evalsha(sha1: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;
-  eval(source: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;
+  evalsha(sha1: string, numberOfKeys: number, ...args: string[]): Promise<unknown>;
+  eval(source: string, numberOfKeys: number, ...args: string[]): Promise<unknown>;
 }
 
 /** The additional members of a real ioredis client. */
@@ -34,7 +34,7 @@ interface IoredisClient extends EvalClient, DuplicableClient {
   readonly options?: IoredisOptions;
   readonly status?: string;
   disconnect(reconnects: boolean): void;
-  call(command: string, ...words: string[]): Promise<unknown>;
+  call(command: string, ...args: string[]): Promise<unknown>;
   on(event: string | symbol, listener: () => void): unknown;
 }
 
@@ -82,7 +82,10 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     ...subscriptionMethodsOf(client, isCluster ? clusterSource(asNodeMap(client)) : plainSource(client)),
     ...(isCluster
       ? {}
-      : { ...diskMethodsOf(client, evaluate), leaveReplica: (nowMs) => leaveReplica(client, nowMs) }),
+      : {
+          ...createDurabilityMethods(client, evaluate),
+          leaveReplica: (nowMs) => leaveReplica(client, nowMs),
+        }),
   };
 }
 
@@ -98,8 +101,8 @@ function leaveReplica(client: IoredisClient, nowMs: number): void {
   if (enableOfflineQueue !== false && typeof retryStrategy?.(1) === 'number') client.disconnect(true);
 }
 
-function diskMethodsOf(client: IoredisClient, evaluate: Instance['evaluate']) {
-  const call: Send = async ([command = '', ...words]) => client.call(command, ...words);
+function createDurabilityMethods(client: IoredisClient, evaluate: Instance['evaluate']) {
+  const call: Send = async ([command = '', ...args]) => client.call(command, ...args);
   const send = guardDirectCommands(client, call, (signal) => openProbeConnection(client, signal));
   return {
     evaluateOnDisk: createEvaluateOnDisk({

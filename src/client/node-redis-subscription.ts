@@ -42,7 +42,7 @@ interface ClusterNode {
 interface SubscribingClient {
   on(event: string, listener: () => void): unknown;
   connect(): Promise<unknown>;
-  sendCommand(words: string[]): Promise<unknown>;
+  sendCommand(args: string[]): Promise<unknown>;
   subscribe(channel: string, listener: OnMessage): Promise<unknown>;
   unsubscribe(channel: string): Promise<unknown>;
   sSubscribe?(channel: string, listener: OnMessage): Promise<unknown>;
@@ -142,7 +142,7 @@ export async function openProbeConnection(
     isOpen = false;
   });
   await connection.connect();
-  return { send: (words) => connection.sendCommand([...words]), isOpen: () => isOpen };
+  return { send: (args) => connection.sendCommand([...args]), isOpen: () => isOpen };
 }
 
 function duplicateOf(client: SingleClient): SubscribingClient {

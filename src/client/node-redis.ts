@@ -42,9 +42,9 @@ interface PlainClient extends NodeRedisClient, SingleClient {
     /** A version 4 option: the client's commands take callbacks, and the promise API is on `v4`. */
     readonly legacyMode?: boolean;
   };
-  readonly v4?: NodeRedisClient & { sendCommand(words: string[]): Promise<unknown> };
+  readonly v4?: NodeRedisClient & { sendCommand(args: string[]): Promise<unknown> };
   on(event: string, listener: () => void): unknown;
-  sendCommand(words: string[]): Promise<unknown>;
+  sendCommand(args: string[]): Promise<unknown>;
 }
 
 interface NodeRedisSocket {
@@ -65,11 +65,11 @@ interface Sentinel extends NodeRedisClient {
 }
 
 interface SentinelLease extends NodeRedisClient {
-  sendCommand(isReadonly: boolean, words: string[]): Promise<unknown>;
+  sendCommand(isReadonly: boolean, args: string[]): Promise<unknown>;
 }
 
 interface Cluster extends NodeRedisClient, ClientCluster {
-  sendCommand(firstKey: string | undefined, isReadonly: boolean, words: string[]): Promise<unknown>;
+  sendCommand(firstKey: string | undefined, isReadonly: boolean, args: string[]): Promise<unknown>;
 }
 
 const DEFAULT_PORT = 6379;
@@ -127,14 +127,14 @@ function sentinelInstance(sentinel: Sentinel, name: string): Instance {
     evaluateOnDisk: createEvaluateOnDisk({
       withConnection: (use) =>
         sentinel.use((lease) =>
-          use({ evaluate: createEvaluate(lease), send: (words) => lease.sendCommand(false, [...words]) }),
+          use({ evaluate: createEvaluate(lease), send: (args) => lease.sendCommand(false, [...args]) }),
         ),
       onLost: (callback) => {
         for (const event of ['client-error', 'topology-change']) sentinel.on(event, callback);
       },
     }),
     syncedRun: () =>
-      sentinel.use((lease) => fetchRunIdIfFsyncAlways((words) => lease.sendCommand(false, [...words]))),
+      sentinel.use((lease) => fetchRunIdIfFsyncAlways((args) => lease.sendCommand(false, [...args]))),
     ...subscriptionMethodsOf(
       sentinel,
       sentinelSource(sentinel, createChannelPrefixer(prefixedKeyLookup(sentinel))),
@@ -201,7 +201,7 @@ function evaluateOnDiskOf(client: PlainClient): EvaluateOnDisk {
 }
 
 function sendOf(client: PlainClient): Send {
-  const send: Send = async (words) => promiseApiOf(client).sendCommand([...words]);
+  const send: Send = async (args) => promiseApiOf(client).sendCommand([...args]);
   return guardDirectCommands(client, send, (signal) => openProbeConnection(client, signal));
 }
 

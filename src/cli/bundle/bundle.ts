@@ -53,13 +53,13 @@ function createOutputWriter(
   options: BundleOptions,
 ): (scripts: Scripts) => Promise<void> | void {
   const { out, check = false, standalone = false } = options;
-  const words = [
+  const args = [
     ...paths,
     ...(out === undefined ? ['--declarations'] : ['--out', out]),
     ...(standalone ? ['--standalone'] : []),
   ];
   const stale = (file: string): Error =>
-    new Error(`${file} is not up to date: run tidelock bundle ${words.map(shellQuote).join(' ')}`);
+    new Error(`${file} is not up to date: run tidelock bundle ${args.map(shellQuote).join(' ')}`);
   if (options.declarations) return (scripts) => writeDeclarations(scripts, check ? stale : undefined);
   if (check && out === undefined) throw new Error('--check requires --out, the file to compare');
   if (options.watch && out === undefined)
@@ -139,8 +139,8 @@ async function writeOutputFile(out: string, text: string): Promise<void> {
 }
 
 /** Quotes an argument for a shell, if it needs quotes. */
-function shellQuote(word: string): string {
-  return /[^\w./-]/.test(word) ? `"${word}"` : word;
+function shellQuote(arg: string): string {
+  return /[^\w./-]/.test(arg) ? `"${arg}"` : arg;
 }
 
 function singleScriptSource(scripts: Scripts): string {

@@ -79,5 +79,5 @@ Examples:
   # Fail if the tests run less than 80% of the lines in lua/
   npx tidelock coverage --include "lua/**" --lines 80 npm test`,
     )
-    .action((words, options) => runWithCoverage(words, options));
+    .action((args, options) => runWithCoverage(args, options));
 }

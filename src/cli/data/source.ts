@@ -29,7 +29,7 @@ export async function fillEngine(engine: Engine, { data, before = [] }: DataOpti
     const [name, ...args] = splitArguments(fromText(line)) ?? [];
     if (name === undefined)
       throw new Error(`--before expects a Redis command with balanced quotes, but got: ${line}`);
-    engine.call(name, ...args.map((word) => Buffer.from(word, 'latin1')));
+    engine.call(name, ...args.map((arg) => Buffer.from(arg, 'latin1')));
   }
 }
 

@@ -19,10 +19,10 @@ interface DebugOptions extends DataOptions, ProgramOptions {
 }
 
 export async function debug(
-  words: readonly string[],
+  args: readonly string[],
   { dap, script, ...options }: DebugOptions,
 ): Promise<void> {
-  const [first] = words;
+  const [first] = args;
   if (dap !== undefined && first !== undefined && !isScript(first))
     throw new Error(
       '--dap does not take a command: put it in the launch configuration instead, as in "command": "npm test"',
@@ -36,14 +36,14 @@ export async function debug(
     throw new Error(
       'cannot read the script from standard input, which is used for debugger commands: pass a file instead',
     );
-  else if (isScript(first)) await debugScript(first, words.slice(1), options);
-  else await debugProgram(words, { script });
+  else if (isScript(first)) await debugScript(first, args.slice(1), options);
+  else await debugProgram(args, { script });
 }
 
-async function debugScript(file: string, words: readonly string[], options: DataOptions): Promise<void> {
+async function debugScript(file: string, args: readonly string[], options: DataOptions): Promise<void> {
   const expanded = await readNamedScript(file);
   const view = new View(expanded, process.stdout);
-  const [name, ...others] = isLibrary(expanded.text) ? words : [undefined, ...words];
+  const [name, ...others] = isLibrary(expanded.text) ? args : [undefined, ...args];
   if (isLibrary(expanded.text) && name === undefined)
     throw new Error(
       `${file} is a function library: add the name of the function, as in tidelock debug ${file} my_function key1 , arg1`,

@@ -112,6 +112,6 @@ function sizeOf(value: RdbValue): Pick<KeySummary, 'type' | 'length' | 'bytes'> 
 
 function totalBytesOf(strings: readonly string[]): number {
   let sum = 0;
-  for (const word of strings) sum += word.length;
+  for (const arg of strings) sum += arg.length;
   return sum;
 }

@@ -18,13 +18,13 @@ export function readVersionedLibrary(source: ByteString): Library {
 
 /**
  * Returns the action that calls a function, or that lists all functions if `name` is undefined.
- * @param words the number of keys, the keys and the arguments
+ * @param args the number of keys, the keys and the arguments
  * @throws Error if the library has no such function
  */
 export function createFunctionCall(
   library: Library,
   name: string | undefined,
-  words: readonly ByteString[],
+  args: readonly ByteString[],
 ): (remote: RemoteConnection) => Promise<Reply> {
   const names = library.functions.map((each) => each.name);
   if (name === undefined) return async () => names.map(fromText);
@@ -37,7 +37,7 @@ export function createFunctionCall(
     const wasThere =
       loaded instanceof ErrorReply && loaded.text === `ERR Library '${library.name}' already exists`;
     if (loaded instanceof ErrorReply && !wasThere) return loaded;
-    const reply = await remote.call([bytes('FCALL'), bytes(called.versionedName), ...words]);
+    const reply = await remote.call([bytes('FCALL'), bytes(called.versionedName), ...args]);
     const deleted = wasThere
       ? undefined
       : await remote.call(['FUNCTION', 'DELETE', library.name].map(fromText));

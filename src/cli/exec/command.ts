@@ -38,7 +38,7 @@ export function addExecCommand(program: Command): void {
   addServerOptions(command)
     .passThroughOptions()
     .addHelpText('after', HELP_FOOTER)
-    .action((words, options) => exec(words, options));
+    .action((args, options) => exec(args, options));
 }
 
 /** Adds the options that choose the servers to start. */

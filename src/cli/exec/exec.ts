@@ -9,7 +9,7 @@ import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
 import { type Service, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
 
 export async function exec(
-  words: readonly string[],
+  args: readonly string[],
   options: ExecOptions,
   child?: CommandOptions,
 ): Promise<void> {
@@ -25,7 +25,7 @@ export async function exec(
     else if (usesUpstash(process.env)) services.push(await startUpstash(plan.settings));
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
     warmUp();
-    process.exitCode = await runCommand(words, environment, child);
+    process.exitCode = await runCommand(args, environment, child);
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;
     fail(error);

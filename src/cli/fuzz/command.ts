@@ -51,8 +51,8 @@ Examples:
   # Step through the first finding
   npx tidelock fuzz --debug 1`,
     )
-    .action((words, options) => {
+    .action((args, options) => {
       if (options.debug !== undefined) return debugFinding(options.debug);
-      return options.play === undefined ? fuzz(words, options) : playFinding(options.play);
+      return options.play === undefined ? fuzz(args, options) : playFinding(options.play);
     });
 }

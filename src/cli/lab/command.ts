@@ -75,7 +75,7 @@ Examples:
   # See what happens when clocks jump further than the library assumes
   npx tidelock lab run --library redlock@5 --faults clock-step --beyond clock-step`,
     )
-    .action(async (words) => (await importActions()).labRun(words));
+    .action(async (args) => (await importActions()).labRun(args));
 }
 
 function addExploreCommand(lab: Command): void {
@@ -99,7 +99,7 @@ function addExploreCommand(lab: Command): void {
     .option('-s, --seconds <n>', 'time limit for the search (default: none)', integerParser(1, MAX_SECONDS))
     .option('--html <file>', 'write an HTML report with a diagram of each violation')
     .addHelpText('after', '\nExamples:\n  npx tidelock lab explore --library tidelock --late 1')
-    .action(async (words) => (await importActions()).labExplore(words));
+    .action(async (args) => (await importActions()).labExplore(args));
 }
 
 function addCompareCommand(lab: Command): void {
@@ -117,7 +117,7 @@ function addCompareCommand(lab: Command): void {
       ),
   )
     .addHelpText('after', '\nExamples:\n  npx tidelock lab compare --seconds 10 --html matrix.html')
-    .action(async (words) => (await importActions()).labCompare(words));
+    .action(async (args) => (await importActions()).labCompare(args));
 }
 
 function addReplayCommand(lab: Command): void {
@@ -138,7 +138,7 @@ Examples:
   # With TOKEN set to a replay token from "lab run"
   npx tidelock lab replay "$TOKEN" --html run.html`,
     )
-    .action(async (token, words) => (await importActions()).labReplay(token, words));
+    .action(async (token, args) => (await importActions()).labReplay(token, args));
 }
 
 function withSearchOptions(command: Command): Command {

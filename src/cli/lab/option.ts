@@ -47,65 +47,65 @@ export const ASSUMPTIONS_BY_FLAG: Readonly<Record<string, AssumptionName>> = {
 
 const US_PER_MS = 1_000;
 
-export function parseFaultKinds(words: string): readonly FaultKind[] {
-  return splitList(words).map((word) => {
-    const kind = FAULT_ALIASES[word] ?? word;
+export function parseFaultKinds(list: string): readonly FaultKind[] {
+  return splitList(list).map((arg) => {
+    const kind = FAULT_ALIASES[arg] ?? arg;
     if (!(FAULT_KINDS as readonly string[]).includes(kind))
-      throw unknownValueError('fault', word, FAULT_KINDS);
+      throw unknownValueError('fault', arg, FAULT_KINDS);
     return kind as FaultKind;
   });
 }
 
-export function parseClientBehaviours(words: string): readonly ClientBehaviour[] {
-  return splitList(words).map((word) => {
+export function parseClientBehaviours(list: string): readonly ClientBehaviour[] {
+  return splitList(list).map((arg) => {
     const habit = CLIENT_BEHAVIOURS.find(
-      (one) => one.toLowerCase() === word.replaceAll('-', '').toLowerCase(),
+      (one) => one.toLowerCase() === arg.replaceAll('-', '').toLowerCase(),
     );
-    if (habit === undefined) throw unknownValueError('habit', word, CLIENT_BEHAVIOURS);
+    if (habit === undefined) throw unknownValueError('habit', arg, CLIENT_BEHAVIOURS);
     return habit;
   });
 }
 
-export function parseAssumptions(words: string): readonly AssumptionName[] {
-  return splitList(words).map((word) => {
-    if (word === 'amnesia') return word; // `amnesia` is the deprecated name of `data-loss`.
-    const name = Object.hasOwn(ASSUMPTIONS_BY_FLAG, word) ? ASSUMPTIONS_BY_FLAG[word] : undefined;
-    if (name === undefined) throw unknownValueError('assumption', word, Object.keys(ASSUMPTIONS_BY_FLAG));
+export function parseAssumptions(list: string): readonly AssumptionName[] {
+  return splitList(list).map((arg) => {
+    if (arg === 'amnesia') return arg; // `amnesia` is the deprecated name of `data-loss`.
+    const name = Object.hasOwn(ASSUMPTIONS_BY_FLAG, arg) ? ASSUMPTIONS_BY_FLAG[arg] : undefined;
+    if (name === undefined) throw unknownValueError('assumption', arg, Object.keys(ASSUMPTIONS_BY_FLAG));
     return name;
   });
 }
 
-export function parseLibraryName(word: string): string {
+export function parseLibraryName(arg: string): string {
   try {
-    return libraryOf(word).name;
+    return libraryOf(arg).name;
   } catch {
     throw unknownValueError(
       'library',
-      word,
+      arg,
       LIBRARIES.map(({ name }) => name),
     );
   }
 }
 
-export function parseLibraryNames(words: string): readonly string[] {
-  return splitList(words).map(parseLibraryName);
+export function parseLibraryNames(list: string): readonly string[] {
+  return splitList(list).map(parseLibraryName);
 }
 
-export function parseTopology(word: string): Topology {
-  const topology = TOPOLOGIES.find((one) => one === word);
-  if (topology === undefined) throw unknownValueError('topology', word, TOPOLOGIES);
+export function parseTopology(arg: string): Topology {
+  const topology = TOPOLOGIES.find((one) => one === arg);
+  if (topology === undefined) throw unknownValueError('topology', arg, TOPOLOGIES);
   return topology;
 }
 
-export function parseLevel(word: string): 'port' | 'socket' {
-  if (word !== 'port' && word !== 'socket') throw unknownValueError('level', word, ['port', 'socket']);
-  return word;
+export function parseLevel(arg: string): 'port' | 'socket' {
+  if (arg !== 'port' && arg !== 'socket') throw unknownValueError('level', arg, ['port', 'socket']);
+  return arg;
 }
 
 /** Returns a parser for an integer in an inclusive range. */
-export function integerParser(min: number, max: number): (word: string) => number {
-  return (word) => {
-    const value = Number(word);
+export function integerParser(min: number, max: number): (arg: string) => number {
+  return (arg) => {
+    const value = Number(arg);
     if (!Number.isInteger(value) || value < min || value > max)
       throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
     return value;
@@ -113,9 +113,9 @@ export function integerParser(min: number, max: number): (word: string) => numbe
 }
 
 /** The search space that the options describe. */
-export function searchSpaceOf(words: SearchFlags): SpaceChanges {
-  const { instances, topology, clients, callers, ttl, rounds, faults, habits, beyond, clockStep } = words;
-  const amnesia = words.amnesia ?? words.dataLoss;
+export function searchSpaceOf(args: SearchFlags): SpaceChanges {
+  const { instances, topology, clients, callers, ttl, rounds, faults, habits, beyond, clockStep } = args;
+  const amnesia = args.amnesia ?? args.dataLoss;
   return {
     rounds,
     beyond,
@@ -130,13 +130,13 @@ export function searchSpaceOf(words: SearchFlags): SpaceChanges {
   };
 }
 
-function splitList(words: string): readonly string[] {
-  return words
+function splitList(list: string): readonly string[] {
+  return list
     .split(',')
-    .map((word) => word.trim())
-    .filter((word) => word !== '' && word !== 'none');
+    .map((arg) => arg.trim())
+    .filter((arg) => arg !== '' && arg !== 'none');
 }
 
-function unknownValueError(what: string, word: string, known: readonly string[]): InvalidArgumentError {
-  return new InvalidArgumentError(`Unknown ${what} ${word}: expected one of ${known.join(', ')}.`);
+function unknownValueError(what: string, arg: string, known: readonly string[]): InvalidArgumentError {
+  return new InvalidArgumentError(`Unknown ${what} ${arg}: expected one of ${known.join(', ')}.`);
 }

@@ -17,9 +17,9 @@ export class LockCommand extends Command {
    * rsync would lose its dry run, or the lock would be taken on another server.
    */
   #rejectAmbiguousOptions([command, ...args]: readonly string[]): void {
-    const isOwn = (word: string) =>
-      word === '--' ||
-      this.options.some(({ long, short }) => word.split('=')[0] === long || word.slice(0, 2) === short);
+    const isOwn = (arg: string) =>
+      arg === '--' ||
+      this.options.some(({ long, short }) => arg.split('=')[0] === long || arg.slice(0, 2) === short);
     const word = args.find(isOwn);
     if (word !== undefined)
       this.error(

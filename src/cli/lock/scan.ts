@@ -58,8 +58,8 @@ async function mastersOf(server: LockServer, prefix: string): Promise<readonly (
 async function scan({ server, address, prefix }: Node, cursor: string): Promise<[string, string[]]> {
   // After the prefix, a key continues with `{`, `:`, `;`, `permit` or `due`. This excludes counters and tombstones.
   const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;pd]*`;
-  const words = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_SCAN)];
-  return (await server.call(words, address).catch((error: unknown) => {
+  const args = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_SCAN)];
+  return (await server.call(args, address).catch((error: unknown) => {
     // The server has just answered MGET. Proxies reply to an unsupported command with ERR, or close the connection.
     const mayBeProxy = cursor === '0' && (!(error instanceof ServerError) || error.code === 'ERR');
     const advice = mayBeProxy ? `. ${PROXY_ADVICE}` : '';

@@ -35,8 +35,8 @@ Examples:
   # Open the last script call that failed in your tests, with its data
   npx tidelock play npm test`,
     )
-    .action((words: readonly string[], _options, command: Command) =>
-      play(consumeTrailingOptions(words, command), command.opts<PlayOptions>()),
+    .action((args: readonly string[], _options, command: Command) =>
+      play(consumeTrailingOptions(args, command), command.opts<PlayOptions>()),
     );
 }
 
@@ -44,9 +44,9 @@ Examples:
  * If the first argument is a directory, parses the options after it and returns the remaining arguments. Options after
  * a script or a command aren't parsed, because they belong to that script or command.
  */
-function consumeTrailingOptions(words: readonly string[], command: Command): readonly string[] {
-  const [first, ...rest] = words;
-  if (first === undefined || rest.length === 0 || !isDirectory(first)) return words;
+function consumeTrailingOptions(args: readonly string[], command: Command): readonly string[] {
+  const [first, ...rest] = args;
+  if (first === undefined || rest.length === 0 || !isDirectory(first)) return args;
   const { operands, unknown } = command.parseOptions(rest);
   if (unknown.includes('--help') || unknown.includes('-h')) command.help();
   if (unknown.length > 0) command.error(`error: unknown option '${unknown[0]}'`);

@@ -54,5 +54,5 @@ Examples:
   # Check a Python test suite that uses a real server
   npx tidelock portable --url redis://127.0.0.1:6379 pytest`,
     )
-    .action((words, options) => checkPortability(words, options));
+    .action((args, options) => checkPortability(args, options));
 }

@@ -17,10 +17,10 @@ export interface MonitorLine {
  * @param isRaw whether the server leaves quotes and backslashes unescaped, as Valkey does
  */
 export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | undefined {
-  const [, origin, words = ''] = MONITOR_LINE_PATTERN.exec(line) ?? [];
+  const [, origin, args = ''] = MONITOR_LINE_PATTERN.exec(line) ?? [];
   const isFromScript = origin === 'lua';
-  if (!isFromScript && !SCRIPT_COMMAND_PATTERN.test(words)) return undefined;
-  return { isFromScript, argv: isRaw ? splitRawArguments(words) : (splitArguments(words) ?? []) };
+  if (!isFromScript && !SCRIPT_COMMAND_PATTERN.test(args)) return undefined;
+  return { isFromScript, argv: isRaw ? splitRawArguments(args) : (splitArguments(args) ?? []) };
 }
 
 const ARGUMENT_SEPARATOR = '" "';
@@ -30,15 +30,15 @@ const ARGUMENT_SEPARATOR = '" "';
  * source is assumed to continue until the `numkeys` argument, or to the end of the line.
  */
 function splitRawArguments(line: string): readonly ByteString[] {
-  const words = line.slice(1, -1).split(ARGUMENT_SEPARATOR);
-  const name = words[0]?.toLowerCase() ?? '';
+  const args = line.slice(1, -1).split(ARGUMENT_SEPARATOR);
+  const name = args[0]?.toLowerCase() ?? '';
   const isCall = name === 'eval' || name === 'eval_ro';
   if (isCall || name === 'script' || name === 'function') {
     const start = isCall ? 1 : 2;
-    const end = isCall ? words.findIndex((word, i) => i > start && /^\d+$/.test(word)) : words.length;
-    words.splice(start, end - start, words.slice(start, end).join(ARGUMENT_SEPARATOR));
+    const end = isCall ? args.findIndex((arg, i) => i > start && /^\d+$/.test(arg)) : args.length;
+    args.splice(start, end - start, args.slice(start, end).join(ARGUMENT_SEPARATOR));
   }
-  return words.map((word) => bytes(word.replace(LUA_TOKEN, unescapeArgument)));
+  return args.map((arg) => bytes(arg.replace(LUA_TOKEN, unescapeArgument)));
 }
 
 /**

@@ -42,5 +42,5 @@ Examples:
   # Profile every script that your tests run
   npx tidelock profile --output lua.cpuprofile npm test`,
     )
-    .action((words, options) => profile(words, options));
+    .action((args, options) => profile(args, options));
 }

@@ -31,10 +31,10 @@ interface ProfileOptions extends DataOptions {
 /** With fewer samples than this, the report warns that its percentages are imprecise. */
 const MIN_RELIABLE_SAMPLES = 200;
 
-export async function profile(words: readonly string[], options: ProfileOptions): Promise<void> {
-  const [what = ''] = words;
+export async function profile(args: readonly string[], options: ProfileOptions): Promise<void> {
+  const [what = ''] = args;
   const { profiles, locateLine } =
-    what === '-' || isScript(what) ? await profileScript(words, options) : await profileCommand(words);
+    what === '-' || isScript(what) ? await profileScript(args, options) : await profileCommand(args);
   const lines = collectHotLines(profiles, locateLine);
   const runs = profiles.reduce((sum, each) => sum + each.runs, 0);
   const ms = profiles.reduce((sum, each) => sum + each.ms, 0);
@@ -62,8 +62,8 @@ interface ProfileResult {
   readonly locateLine: LineLocator;
 }
 
-async function profileCommand(words: readonly string[]): Promise<ProfileResult> {
-  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(words, PROFILE_DIRECTORY_ENV);
+async function profileCommand(args: readonly string[]): Promise<ProfileResult> {
+  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(args, PROFILE_DIRECTORY_ENV);
   process.exitCode = code;
   const texts = new Set(profiles.flatMap(({ scripts }) => scripts.map(({ source }) => source)));
   const places = new Map<string, FileLine>();
@@ -106,7 +106,7 @@ async function profileScript(
 
 type Request = readonly [name: string, ...words: Buffer[]];
 
-const bufferOf = (word: ByteString): Buffer => Buffer.from(word, 'latin1');
+const bufferOf = (arg: ByteString): Buffer => Buffer.from(arg, 'latin1');
 
 /** Builds the EVAL or FCALL request to profile. A library is loaded into the engine first. */
 function prepareRequest(
@@ -134,7 +134,7 @@ const WARM_UP_FRACTION = 0.2;
 /** Runs a script in a loop, restoring the original data after each run. */
 function runRepeatedly(
   engine: Engine,
-  [name, ...words]: Request,
+  [name, ...args]: Request,
   { profiler, seconds }: { readonly profiler: ScriptProfiler; readonly seconds: number },
 ): void {
   const data = new OriginalDataRestorer(engine);
@@ -145,7 +145,7 @@ function runRepeatedly(
       isWarm = true;
       profiler.reset();
     }
-    engine.callBuffer(name, ...words);
+    engine.callBuffer(name, ...args);
     data.restore();
   }
 }

@@ -6,17 +6,17 @@ import { race } from './race.ts';
 /** The fault names with spaces replaced by hyphens, so that they need no quotes in a shell. */
 const FAULT_NAMES = FAULT_KINDS.map((fault) => fault.replace(' ', '-')).join(', ');
 
-function parseFaults(words: string): readonly Fault[] {
-  return words.split(',').map((word) => {
-    const found = FAULT_KINDS.find((fault) => fault === word.trim().replace('-', ' '));
+function parseFaults(list: string): readonly Fault[] {
+  return list.split(',').map((arg) => {
+    const found = FAULT_KINDS.find((fault) => fault === arg.trim().replace('-', ' '));
     if (found === undefined) throw new InvalidArgumentError(`Expected one or more of ${FAULT_NAMES}.`);
     return found;
   });
 }
 
-function parsePositive(word: string): number {
-  if (!(Number(word) > 0)) throw new InvalidArgumentError('Expected a number above 0.');
-  return Number(word);
+function parsePositive(arg: string): number {
+  if (!(Number(arg) > 0)) throw new InvalidArgumentError('Expected a number above 0.');
+  return Number(arg);
 }
 
 export function addRaceCommand(program: Command): void {

@@ -98,13 +98,13 @@ function toServeRequest(command: Command, options: ServeOptions): ServeRequest {
   const file = first === '-' || first?.startsWith('-') === false ? first : undefined;
   // Use the form `--name=value`, because a value such as a password may start with a dash.
   const named = { port, bind: host, unixsocket, requirepass, databases };
-  const words = Object.entries(named).flatMap(([name, value]) =>
+  const args = Object.entries(named).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
   try {
     const given = file === undefined ? command.args : command.args.slice(1);
     // The remaining arguments come last, so that `--bind`, which can list several addresses, overrides `--host`.
-    const directives = [...readOptionLines(words, own), ...readOptionLines(given, own)];
+    const directives = [...readOptionLines(args, own), ...readOptionLines(given, own)];
     return { file, directives, http, compat, skipModules, isQuiet: quiet };
   } catch (error) {
     return command.error(`error: ${error instanceof Error ? error.message : error}`);

@@ -72,11 +72,11 @@ export function parseDirective(line: string, location: string): Directive | unde
   // Don't use `trim`: it also removes the byte A0, which is the last byte of many UTF-8 characters.
   const text = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '');
   if (text === '' || text.startsWith('#')) return undefined;
-  const [name, ...words] = splitArguments(text) ?? [];
+  const [name, ...args] = splitArguments(text) ?? [];
   if (name === undefined)
     throw new Error(`${location}: a quote is not closed, or is not followed by a space`);
-  const values = words.slice(0, countValues(toLower(name), words));
-  const comment = toText(words.slice(values.length).join(' ') as ByteString);
+  const values = args.slice(0, countValues(toLower(name), args));
+  const comment = toText(args.slice(values.length).join(' ') as ByteString);
   return { name: toLower(name), args: values, location, ...(comment !== '' && { comment }) };
 }
 
@@ -84,12 +84,12 @@ export function parseDirective(line: string, location: string): Directive | unde
  * Counts the words before a trailing comment. A `#` doesn't start a comment in a setting's first value or in the new
  * name of `rename-command`, and in ACL rules `#…` is a password hash.
  */
-function countValues(name: string, words: readonly ByteString[]): number {
+function countValues(name: string, args: readonly ByteString[]): number {
   const first = name === 'rename-command' ? 2 : 1;
-  const at = words.findIndex((word, index) =>
-    name === 'user' ? word === '#' : index >= first && word.startsWith('#'),
+  const at = args.findIndex((arg, index) =>
+    name === 'user' ? arg === '#' : index >= first && arg.startsWith('#'),
   );
-  return at < 0 ? words.length : at;
+  return at < 0 ? args.length : at;
 }
 
 /**

@@ -79,9 +79,9 @@ function linesFor({ name, rule }: Parameter, value: string): readonly string[] {
 }
 
 function splitIntoGroups(value: string, size: number): readonly string[] {
-  const words = value.split(' ');
-  return Array.from({ length: Math.ceil(words.length / size) }, (_, i) =>
-    words.slice(i * size, (i + 1) * size).join(' '),
+  const args = value.split(' ');
+  return Array.from({ length: Math.ceil(args.length / size) }, (_, i) =>
+    args.slice(i * size, (i + 1) * size).join(' '),
   );
 }
 

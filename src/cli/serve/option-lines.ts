@@ -20,11 +20,11 @@ interface OptionDirective extends Directive {
  * @throws Error for an unknown name, which suggests the closest known one
  */
 export function readOptionLines(
-  words: readonly string[],
+  args: readonly string[],
   ownOptions: readonly string[],
 ): readonly Directive[] {
   const lines: OptionDirective[] = [];
-  for (const argument of words) {
+  for (const argument of args) {
     const line = parseOption(argument);
     const last = lines.at(-1);
     if (line !== undefined) lines.push(line);

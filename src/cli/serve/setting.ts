@@ -76,13 +76,13 @@ export function settingsOf(directives: readonly Directive[]): readonly Setting[]
       throw new Error(`${location}: unknown setting '${shown}'${adviceFor(shown)}`);
     }
     const label = location === COMMAND_LINE_LOCATION ? `--${name}` : `${location}: ${name}`;
-    const words = splitValues(parameter, written);
-    checkValueCount(label, parameter, words);
+    const args = splitValues(parameter, written);
+    checkValueCount(label, parameter, args);
     const before =
-      ACCUMULATING_SETTINGS.has(parameter.name) && words[0] !== ''
+      ACCUMULATING_SETTINGS.has(parameter.name) && args[0] !== ''
         ? settings.get(parameter)?.value
         : undefined;
-    const value = [...(before ? [before] : []), ...words].join(' ') as ByteString;
+    const value = [...(before ? [before] : []), ...args].join(' ') as ByteString;
     settings.set(parameter, { name: label, parameter, value });
   }
   return [...settings.values()];
@@ -104,17 +104,17 @@ function adviceFor(name: string): string {
  * Splits a single argument into words for a multi-word setting, as redis-server does. Compose files rely on this for
  * `--save '""'`.
  */
-function splitValues({ name }: Parameter, words: readonly ByteString[]): readonly ByteString[] {
-  const [word, ...others] = words;
-  if (word === undefined || others.length > 0 || !MULTI_VALUE_SETTINGS.has(name)) return words;
-  const within = splitArguments(word) ?? words;
+function splitValues({ name }: Parameter, args: readonly ByteString[]): readonly ByteString[] {
+  const [arg, ...others] = args;
+  if (arg === undefined || others.length > 0 || !MULTI_VALUE_SETTINGS.has(name)) return args;
+  const within = splitArguments(arg) ?? args;
   return within.length === 0 ? [EMPTY] : within;
 }
 
 /** @throws Error if the number of values is wrong. The message omits them, because they may be a password. */
-function checkValueCount(name: string, parameter: Parameter, words: readonly string[]): void {
-  if (words.length === 1 || MULTI_VALUE_SETTINGS.has(parameter.name)) return;
-  if (words.length === 0) throw new Error(`${name} has no value: for an empty value, write ""`);
+function checkValueCount(name: string, parameter: Parameter, args: readonly string[]): void {
+  if (args.length === 1 || MULTI_VALUE_SETTINGS.has(parameter.name)) return;
+  if (args.length === 0) throw new Error(`${name} has no value: for an empty value, write ""`);
   throw new Error(`${name} takes one value: put quotes around a value that contains spaces`);
 }
 

@@ -24,14 +24,14 @@ export interface CommandOptions {
  * @throws CommandNotStarted
  */
 export async function runCommand(
-  words: readonly string[],
+  args: readonly string[],
   environment: Readonly<Record<string, string>>,
   { onOutput, signal, cwd }: CommandOptions = {},
 ): Promise<number> {
   const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
   // A command without a terminal gets its own process group, so that a signal reaches all of its processes.
   const isGroup = onOutput !== undefined && process.platform !== 'win32';
-  const { child, exited } = startCommand(words, environment, { stdio, detached: isGroup, cwd });
+  const { child, exited } = startCommand(args, environment, { stdio, detached: isGroup, cwd });
   for (const name of ['stdout', 'stderr'] as const)
     child[name]?.on('data', (chunk: Buffer) => onOutput?.(name, chunk));
   const send = (name: NodeJS.Signals): void => {
@@ -57,12 +57,12 @@ export const NOTHING_RAN_MESSAGE =
  * data. Returns the parsed files and the command's exit code.
  */
 export async function runAndCollectFiles<Content>(
-  words: readonly string[],
+  args: readonly string[],
   variable: string,
 ): Promise<{ readonly written: readonly Content[]; readonly code: number }> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
   try {
-    const code = await runCommand(words, { [variable]: directory });
+    const code = await runCommand(args, { [variable]: directory });
     const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
     const read = (name: string): Content =>
       JSON.parse(readFileSync(join(directory, name), 'utf8')) as Content;

@@ -9,7 +9,7 @@ export interface ScriptArguments {
 /** Splits the arguments at the comma. Warns if the comma seems to be attached to a key, as in `key1, arg1`. */
 export function splitKeysAndArguments(operands: readonly string[]): ScriptArguments {
   const comma = operands.indexOf(',');
-  const attached = comma < 0 ? operands.find((word) => /.,$/.test(word)) : undefined;
+  const attached = comma < 0 ? operands.find((arg) => /.,$/.test(arg)) : undefined;
   if (attached !== undefined)
     console.error(
       `Warning: "${attached}" is treated as a key. To separate keys from arguments, put a space before the comma: ${attached.slice(0, -1)} ,`,

@@ -70,9 +70,9 @@ function formatNodesConf(state: ClusterState): string {
     first === last ? `${first}` : `${first}-${last}`,
   );
   const place = `${address.ip}:${address.port}@${address.busPort}`;
-  const words = [id, place, 'myself,master', '-', 0, 0, configEpoch, 'connected', ...slots];
+  const args = [id, place, 'myself,master', '-', 0, 0, configEpoch, 'connected', ...slots];
   const epochs = `vars currentEpoch ${state.currentEpoch} lastVoteEpoch ${state.lastVoteEpoch}`;
-  return `${words.join(' ')}\n${epochs}\n`;
+  return `${args.join(' ')}\n${epochs}\n`;
 }
 
 function loadNodesConf(state: ClusterState, saved: string): void {

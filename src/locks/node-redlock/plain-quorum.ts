@@ -225,15 +225,15 @@ function keyPrefixOf(clients: readonly Client[], instances: readonly Instance[])
 
 /** A client that only has callbacks, such as node-redis 3. redlock 4 supports those. */
 export interface CallbackClient {
-  eval(words: (string | number)[], callback: (error: Error | null, reply: unknown) => void): unknown;
+  eval(args: (string | number)[], callback: (error: Error | null, reply: unknown) => void): unknown;
   evalsha?: CallbackClient['eval'];
 }
 
 function lockClientOf(client: object): LockClient {
   if (!('internal_send_command' in client)) return client as LockClient;
-  const call = (method: 'eval' | 'evalsha', words: (string | number)[]) =>
+  const call = (method: 'eval' | 'evalsha', args: (string | number)[]) =>
     new Promise((resolve, reject) =>
-      (client as unknown as CallbackClient)[method]?.(words, (error, reply) =>
+      (client as unknown as CallbackClient)[method]?.(args, (error, reply) =>
         error ? reject(error) : resolve(reply),
       ),
     );

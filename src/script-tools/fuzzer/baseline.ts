@@ -46,8 +46,7 @@ export class Baseline {
       addShape(this.#seenHashShapes, key, scratch);
     }
     for (const { isWrite, name, argv } of run.commands)
-      if (isWrite && name.startsWith('h'))
-        for (const word of argv.slice(2)) this.#writtenHashFields.add(word);
+      if (isWrite && name.startsWith('h')) for (const arg of argv.slice(2)) this.#writtenHashFields.add(arg);
     for (const key of [...writtenKeys(run).keys()].slice(0, MAX_KEYS))
       if (!call.data.some(({ name }) => name === key)) this.addCreatedKey(key, scratch);
   }

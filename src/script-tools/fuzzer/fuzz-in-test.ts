@@ -135,9 +135,9 @@ function searchRandomly(
   );
   const changes = fast.oneof(
     fast.integer({ min: 1, max: DAY_MS }).map((ms): Change => ({ kind: 'clock', ms })),
-    ...args.flatMap((word, index) => {
-      if (!isPlainText(word) || timeUnitOf(word, nowMs) !== undefined) return [];
-      const values = isNumeric(word)
+    ...args.flatMap((arg, index) => {
+      if (!isPlainText(arg) || timeUnitOf(arg, nowMs) !== undefined) return [];
+      const values = isNumeric(arg)
         ? numbers.map((n) => bytes(String(n)))
         : fast.string({ unit: 'grapheme' }).map(fromText);
       return values.map((value): Change => ({ kind: 'argument', index, value }));

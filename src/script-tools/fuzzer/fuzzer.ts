@@ -300,9 +300,9 @@ function describeValue(key: ByteString, type: string, scratch: ScratchEngine): s
   const size = scratch.send(COMMANDS_BY_COLLECTION_TYPE[type]?.countCommand ?? 'XLEN', key);
   if (type !== 'hash' || (size as number) > 4)
     return typeof size === 'number' ? `a ${type} of ${size.toLocaleString('en')}` : `a ${type}`;
-  const words = elementsIn(scratch.send('HGETALL', key)) as readonly ByteString[];
-  return `{ ${words
-    .map((word, i) => `${quote(word)}${i % 2 === 0 ? ':' : ','}`)
+  const args = elementsIn(scratch.send('HGETALL', key)) as readonly ByteString[];
+  return `{ ${args
+    .map((arg, i) => `${quote(arg)}${i % 2 === 0 ? ':' : ','}`)
     .join(' ')
     .slice(0, -1)} }`;
 }

@@ -60,8 +60,8 @@ function describeFailure({ commands }: Run, value: LuaValue): string {
   const message = toText(bytes(text)).replace(/^user_\w+:\d+: /, '');
   const last = commands.at(-1);
   if (!(last?.reply instanceof ErrorReply) || last.reply.text !== text) return message.replace(/^ERR /, '');
-  const [name = '', ...words] = last.argv;
-  return `${[name.toUpperCase(), ...words.slice(0, 6).map(quote), ...(words.length > 6 ? ['…'] : [])].join(' ')}: ${message}`;
+  const [name = '', ...args] = last.argv;
+  return `${[name.toUpperCase(), ...args.slice(0, 6).map(quote), ...(args.length > 6 ? ['…'] : [])].join(' ')}: ${message}`;
 }
 
 /** Returns the arguments that a write command stores as text. Scores, ranges and increments may have any form. */
@@ -88,12 +88,12 @@ class NumberCheck {
   }
 
   /** Describes the first bad number in some strings. */
-  findIn(words: readonly string[]): string | undefined {
-    for (const word of words)
-      for (const [number] of word.matchAll(SUSPICIOUS_NUMBER)) {
+  findIn(args: readonly string[]): string | undefined {
+    for (const arg of args)
+      for (const [number] of arg.matchAll(SUSPICIOUS_NUMBER)) {
         this.#inputs ??= this.#readInputs();
         if (this.#inputs.includes(number)) continue;
-        if (!/^\d+$/.test(number)) return number === word ? number : `${number} in ${quote(word)}`;
+        if (!/^\d+$/.test(number)) return number === arg ? number : `${number} in ${quote(arg)}`;
         const exact = this.#inputs.match(/\d{16,19}/g)?.find((each) => Number(each) === Number(number));
         if (exact !== undefined && !this.#mayRound) return `${number} instead of ${exact}`;
       }

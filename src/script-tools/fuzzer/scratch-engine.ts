@@ -134,9 +134,9 @@ export class ScratchEngine {
     return this.engine.core.keyspace.databases[0] as Database;
   }
 
-  send(...words: readonly (string | number)[]): Reply {
+  send(...args: readonly (string | number)[]): Reply {
     const { core } = this.engine;
-    const argv = words.map((word) => bytes(String(word)));
+    const argv = args.map((arg) => bytes(String(arg)));
     return core.executor.execute(this.#session, core.commands.find(argv[0] as ByteString), argv) as Reply;
   }
 

@@ -4,8 +4,8 @@ import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 const MAX_QUOTED_LENGTH = 60;
 
 /** Quotes a key or value, and cuts the middle out of a long one. Numbers are left bare. */
-export function quote(word: ByteString | string): string {
-  const text = toText(bytes(word));
+export function quote(arg: ByteString | string): string {
+  const text = toText(bytes(arg));
   if (/^-?\d[\d.]{0,30}$/.test(text)) return text;
   return JSON.stringify(
     text.length > MAX_QUOTED_LENGTH

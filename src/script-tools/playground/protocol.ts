@@ -188,7 +188,7 @@ export type FromWorker =
       readonly answer: Completions | HoverInfo | undefined;
     }
   | { readonly kind: 'begun'; readonly id: number }
-  | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly moment: StepState }
-  | { readonly kind: 'moment'; readonly id: number; readonly moment: StepState }
+  | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly stepState: StepState }
+  | { readonly kind: 'step-state'; readonly id: number; readonly stepState: StepState }
   | { readonly kind: 'timed'; readonly id: number; readonly timing: Timing | undefined }
   | { readonly kind: 'checked'; readonly id: number; readonly findings: readonly PageDiagnostic[] };

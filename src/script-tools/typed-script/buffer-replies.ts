@@ -9,10 +9,10 @@ import type { ScriptClient } from './call.ts';
 interface ClientSpecificMembers {
   /** Only an Engine has this member. Testing for `callBuffer` alone isn't enough, because ioredis has that too. */
   ioredis?: unknown;
-  callBuffer?(name: string, ...words: readonly Word[]): Plain<Buffer>;
+  callBuffer?(name: string, ...args: readonly Word[]): Plain<Buffer>;
   /** Provided by ioredis and iovalkey. */
-  evalshaBuffer?(...words: readonly unknown[]): Promise<unknown>;
-  evalBuffer?(...words: readonly unknown[]): Promise<unknown>;
+  evalshaBuffer?(...args: readonly unknown[]): Promise<unknown>;
+  evalBuffer?(...args: readonly unknown[]): Promise<unknown>;
   /** Provided by node-redis 5 and later. */
   withTypeMapping?(types: Readonly<Record<number, unknown>>): ScriptClient;
   /** Used for node-redis 4. On its cluster client, this method also takes the first key, for routing. */

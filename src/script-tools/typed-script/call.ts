@@ -18,7 +18,7 @@ export type ScriptClient = EvalClient | NodeRedisClient | UpstashClient | Embedd
 
 /** A pipeline or transaction, as returned by a client's `pipeline()` or `multi()`. */
 export type ScriptPipeline =
-  | { eval(source: string, numberOfKeys: number, ...words: string[]): unknown }
+  | { eval(source: string, numberOfKeys: number, ...args: string[]): unknown }
   | { eval(source: string, keys: string[], args: string[]): unknown }
   | {
       evalSha: unknown;
@@ -26,16 +26,16 @@ export type ScriptPipeline =
     };
 
 /** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
-export const castToStrings = (words: KeysAndArguments['keys']): string[] => words as unknown as string[];
+export const castToStrings = (args: KeysAndArguments['keys']): string[] => args as unknown as string[];
 
 /**
  * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
  * valid UTF-8.
  */
-export function buffersToStrings(words: KeysAndArguments['keys']): string[] {
+export function buffersToStrings(args: KeysAndArguments['keys']): string[] {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
-    return words.map((word) => (typeof word === 'string' ? word : decoder.decode(word)));
+    return args.map((arg) => (typeof arg === 'string' ? arg : decoder.decode(arg)));
   } catch (cause) {
     throw new TypeError(
       "Upstash's REST protocol cannot carry binary arguments: encode them, for example as base64",

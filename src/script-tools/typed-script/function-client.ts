@@ -17,11 +17,11 @@ import {
 } from './call.ts';
 
 /** Sends a command to one server. */
-export type CommandSender = (words: readonly string[]) => Promise<unknown>;
+export type CommandSender = (args: readonly string[]) => Promise<unknown>;
 
 export interface FunctionClient {
   /** @param wantsBuffers whether strings in the reply should be Buffers */
-  call(name: string, words: KeysAndArguments, wantsBuffers: boolean): Promise<unknown>;
+  call(name: string, args: KeysAndArguments, wantsBuffers: boolean): Promise<unknown>;
   /** Returns a sender for each master that the client knows. Replicas get their libraries by replication. */
   masters(): readonly CommandSender[];
 }
@@ -47,45 +47,45 @@ const withKeyCount = ({ keys, args }: KeysAndArguments): KeysAndArguments['keys'
 
 function fromUpstash(client: UpstashClient): FunctionClient {
   return {
-    call: async (name, words, wantsBuffers) => {
+    call: async (name, args, wantsBuffers) => {
       if (wantsBuffers)
         throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
-      return sendToUpstash(client, ['FCALL', name, ...buffersToStrings(withKeyCount(words))]);
+      return sendToUpstash(client, ['FCALL', name, ...buffersToStrings(withKeyCount(args))]);
     },
-    masters: () => [(words) => sendToUpstash(client, words)],
+    masters: () => [(args) => sendToUpstash(client, args)],
   };
 }
 
 interface Engine {
-  call(...words: KeysAndArguments['keys']): unknown;
-  callBuffer(...words: KeysAndArguments['keys']): Plain<Buffer>;
+  call(...args: KeysAndArguments['keys']): unknown;
+  callBuffer(...args: KeysAndArguments['keys']): Plain<Buffer>;
 }
 
 function fromEngine(engine: Engine): FunctionClient {
   return {
-    call: async (name, words, wantsBuffers) => {
-      const request = ['FCALL', name, ...withKeyCount(words)];
+    call: async (name, args, wantsBuffers) => {
+      const request = ['FCALL', name, ...withKeyCount(args)];
       return bigintsToNumbers(
         wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request),
       );
     },
-    masters: () => [async (words) => engine.call(...words)],
+    masters: () => [async (args) => engine.call(...args)],
   };
 }
 
 interface Ioredis {
-  fcall(name: string, ...words: KeysAndArguments['keys']): Promise<unknown>;
-  fcallBuffer(name: string, ...words: KeysAndArguments['keys']): Promise<unknown>;
-  call(...words: readonly string[]): Promise<unknown>;
+  fcall(name: string, ...args: KeysAndArguments['keys']): Promise<unknown>;
+  fcallBuffer(name: string, ...args: KeysAndArguments['keys']): Promise<unknown>;
+  call(...args: readonly string[]): Promise<unknown>;
   /** Only a cluster client has this method. */
   nodes?(role: 'master'): readonly Ioredis[];
 }
 
 function fromIoredis(client: Ioredis): FunctionClient {
   return {
-    call: (name, words, wantsBuffers) =>
-      client[wantsBuffers ? 'fcallBuffer' : 'fcall'](name, ...withKeyCount(words)),
-    masters: () => (client.nodes?.('master') ?? [client]).map((node) => (words) => node.call(...words)),
+    call: (name, args, wantsBuffers) =>
+      client[wantsBuffers ? 'fcallBuffer' : 'fcall'](name, ...withKeyCount(args)),
+    masters: () => (client.nodes?.('master') ?? [client]).map((node) => (args) => node.call(...args)),
   };
 }
 
@@ -106,21 +106,21 @@ function fromNodeRedis(given: NodeRedis): FunctionClient {
   const isCluster = hasMethod(given, 'getSlotMaster');
   const sendTo =
     (node: () => NodeRedis | Promise<NodeRedis>, ...before: readonly unknown[]): CommandSender =>
-    async (words) =>
-      (await node()).sendCommand(...before, [...words]);
+    async (args) =>
+      (await node()).sendCommand(...before, [...args]);
   return {
-    call: (name, words, wantsBuffers) => {
+    call: (name, args, wantsBuffers) => {
       // Version 4 has no type mapping, and its first releases have no `fCall` either.
       if (!hasMethod(client, 'withTypeMapping')) {
-        const route = isCluster ? [words.keys[0], false] : [];
-        return client.sendCommand(...route, ['FCALL', name, ...withKeyCount(words)], {
+        const route = isCluster ? [args.keys[0], false] : [];
+        return client.sendCommand(...route, ['FCALL', name, ...withKeyCount(args)], {
           returnBuffers: wantsBuffers,
         });
       }
       const view = wantsBuffers
         ? (withBufferReplies(client as unknown as ScriptClient) as unknown as NodeRedis)
         : client;
-      return view.fCall(name, { keys: castToStrings(words.keys), arguments: castToStrings(words.args) });
+      return view.fCall(name, { keys: castToStrings(args.keys), arguments: castToStrings(args.args) });
     },
     masters: () => {
       if (!isCluster)
@@ -132,15 +132,15 @@ function fromNodeRedis(given: NodeRedis): FunctionClient {
 }
 
 /** Queues FCALL in a pipeline or transaction of ioredis or node-redis. */
-export function queueFunctionCall(pipeline: object, name: string, words: KeysAndArguments): void {
-  if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], words);
+export function queueFunctionCall(pipeline: object, name: string, args: KeysAndArguments): void {
+  if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], args);
   else if (hasMethod(pipeline, 'fCall'))
     void (pipeline as NodeRedis).fCall(name, {
-      keys: castToStrings(words.keys),
-      arguments: castToStrings(words.args),
+      keys: castToStrings(args.keys),
+      arguments: castToStrings(args.args),
     });
   else if (hasMethod(pipeline, 'fcall') && !isUpstash(pipeline))
-    void (pipeline as Ioredis).fcall(name, ...withKeyCount(words));
+    void (pipeline as Ioredis).fcall(name, ...withKeyCount(args));
   else
     throw new TypeError(
       'addTo() requires a pipeline or transaction of ioredis (5 or later) or node-redis (4 or later)',

@@ -33,7 +33,7 @@ export function createStandaloneCommands(core: Core): CommandsByName {
 
 /** Removes `AUTH username password` from a HELLO command. */
 function withoutCredentials(argv: Argv): Argv {
-  const at = argv.findIndex((word, index) => index > 1 && word.toUpperCase() === 'AUTH');
+  const at = argv.findIndex((arg, index) => index > 1 && arg.toUpperCase() === 'AUTH');
   return at < 0 ? argv : ([...argv.slice(0, at), ...argv.slice(at + 3)] as unknown as Argv);
 }
 

@@ -83,8 +83,8 @@ function wrapMulti(multi: Command): Command {
       const reply = handlerOf(multi)?.(ctx, argv) as Reply;
       const { transaction } = ctx.session;
       if (transaction !== undefined)
-        transaction.refusalOf = (command, words) =>
-          isCrossSlot(slotsOf(command, words)) ? CROSS_SLOT_ERROR : undefined;
+        transaction.refusalOf = (command, args) =>
+          isCrossSlot(slotsOf(command, args)) ? CROSS_SLOT_ERROR : undefined;
       return reply;
     },
   };
@@ -115,8 +115,8 @@ function isCrossSlot(slots: readonly number[]): boolean {
 
 function replyToClusterCommand({ db }: Context, { host, port }: NodeAddress, argv: Argv): Reply {
   const subcommand = arg(argv, 1).toLowerCase();
-  const keysIn = (word: string | undefined): ByteString[] => {
-    const slot = integerArg((word ?? '') as ByteString);
+  const keysIn = (arg: string | undefined): ByteString[] => {
+    const slot = integerArg((arg ?? '') as ByteString);
     return db.keys((key) => hashSlotOf(key) === slot);
   };
   switch (subcommand) {

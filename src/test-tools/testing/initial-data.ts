@@ -56,8 +56,8 @@ export function writeInitialData(engine: Engine, data: InitialData, { db, keyPre
     for (const [key, value] of Object.entries(data)) {
       const name = `${keyPrefix}${key}`;
       engine.call('DEL', name);
-      for (const [command, ...words] of buildSeedRequests(value))
-        if (words.length > 0) engine.call(command, name, ...words);
+      for (const [command, ...args] of buildSeedRequests(value))
+        if (args.length > 0) engine.call(command, name, ...args);
     }
   } finally {
     engine.call('SELECT', before);
@@ -76,7 +76,7 @@ function buildSeedRequests(value: InitialValue): readonly Request[] {
   if (isMap(value)) return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
   if (!Array.isArray(value)) return [['HSET', ...(Object.entries(value).flat() as Word[])]];
   if (!Array.isArray(value[0])) return [['RPUSH', ...(value as readonly Text[])]];
-  return (value as readonly StreamEntry[]).map(([id, words]) => ['XADD', id, ...words]);
+  return (value as readonly StreamEntry[]).map(([id, args]) => ['XADD', id, ...args]);
 }
 
 function scoreOf(score: Score): Word {

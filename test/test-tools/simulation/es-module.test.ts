@@ -27,7 +27,7 @@ function run(files: Readonly<Record<string, string>>, world = new ManualWorld({ 
 
 describe('an ES module in a simulated process', () => {
   it.each([
-    ['the clock', 'Date.now()', 5_000],
+    ['the simulated clock', 'Date.now()', 5_000],
     ['strict mode', '(function () { return this; })()', undefined],
     ['no CommonJS globals', 'typeof __dirname', 'undefined'],
     [
@@ -36,7 +36,7 @@ describe('an ES module in a simulated process', () => {
       true,
     ],
     ['import.meta.resolve()', "import.meta.resolve('./other.mjs').endsWith('/other.mjs')", true],
-  ])('has %s', (_, expression, value) =>
+  ])('runs with %s', (_, expression, value) =>
     expect(run({ 'main.mjs': `export default ${expression};`, 'other.mjs': '' }).default).toBe(value),
   );
 

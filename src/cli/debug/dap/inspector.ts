@@ -137,9 +137,9 @@ export class Inspector {
    * read-only.
    */
   evaluate({ expression = '', frameId = 1, context }: RequestArguments): object {
-    const words = context === 'repl' ? REDIS_COMMAND_PATTERN.exec(expression)?.[1] : undefined;
-    if (words !== undefined) {
-      const result = this.#script.command(splitArguments(fromText(words)) ?? []);
+    const args = context === 'repl' ? REDIS_COMMAND_PATTERN.exec(expression)?.[1] : undefined;
+    if (args !== undefined) {
+      const result = this.#script.command(splitArguments(fromText(args)) ?? []);
       return { result: decodeForDisplay(result), variablesReference: 0 };
     }
     const [text, level] = [fromText(expression), frameId - 1];

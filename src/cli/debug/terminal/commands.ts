@@ -172,10 +172,10 @@ export const COMMANDS: readonly DebugCommand[] = [
     parameters: 'command',
     help: 'run a Redis command here',
     run: ({ view, script }, text) => {
-      const words = splitArguments(fromText(text));
-      if (words === undefined || words.length === 0)
+      const args = splitArguments(fromText(text));
+      if (args === undefined || args.length === 0)
         view.error('usage: redis <command>, as in "redis GET key"');
-      else view.print(script.command(words));
+      else view.print(script.command(args));
     },
   },
   {

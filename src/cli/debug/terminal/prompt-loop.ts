@@ -128,11 +128,11 @@ export class PromptSession implements Session, KeyHandler {
 
   /** Completes the first word as a command name, and later words as variable names. */
   complete(line: string): [string[], string] {
-    const word = /\S*$/.exec(line)?.[0] ?? '';
+    const arg = /\S*$/.exec(line)?.[0] ?? '';
     const names =
-      word === line
+      arg === line
         ? COMMANDS.map((command) => command.names[0] as string)
         : this.script.variablesOf().map(({ name }) => name);
-    return [names.filter((name) => name.startsWith(word)), word];
+    return [names.filter((name) => name.startsWith(arg)), arg];
   }
 }

@@ -209,7 +209,7 @@ type CallSummary = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'call
 
 /** Describes a script call with its keys and arguments. A second line names its caller, if that is known. */
 export function describeCall({ kind, name, keys, args, caller }: CallSummary): string {
-  const list = (words: readonly ByteString[]): string => words.map(quoteArgument).join(' ') || 'none';
+  const list = (args: readonly ByteString[]): string => args.map(quoteArgument).join(' ') || 'none';
   const what = kind === 'function' ? `the function ${stripVersionSuffix(name) ?? name}` : 'this script';
   const from = describeCaller(caller);
   return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;

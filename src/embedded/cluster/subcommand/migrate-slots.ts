@@ -45,23 +45,23 @@ export const migrateSlots: ClusterHandler = ({ step: { state }, args, migrations
 };
 
 /** Parses one or more groups of `SLOTSRANGE first last … NODE id`. @throws ErrorReply if they are invalid */
-function readGroups(state: ClusterState, words: readonly ByteString[]): readonly MigrationGroup[] {
+function readGroups(state: ClusterState, args: readonly ByteString[]): readonly MigrationGroup[] {
   const groups: MigrationGroup[] = [];
   const before: Range[] = [];
-  for (let at = 0; at < words.length; ) {
-    if (!isKeyword(truncateAtNul(words[at++]), 'SLOTSRANGE')) throw SYNTAX;
+  for (let at = 0; at < args.length; ) {
+    if (!isKeyword(truncateAtNul(args[at++]), 'SLOTSRANGE')) throw SYNTAX;
     const ranges: Range[] = [];
-    for (; at < words.length && !isKeyword(words[at], 'NODE'); at += 2) {
-      const range = readRange(words[at] as ByteString, words[at + 1]);
+    for (; at < args.length && !isKeyword(args[at], 'NODE'); at += 2) {
+      const range = readRange(args[at] as ByteString, args[at + 1]);
       const other = before.find(([first, last]) => first <= range[1] && range[0] <= last);
       if (other !== undefined)
         throw error(`Slot range ${range.join('-')} overlaps with previous range ${other.join('-')}.`);
       ranges.push(range);
       before.push(range);
     }
-    if (at + 1 >= words.length) throw SYNTAX;
+    if (at + 1 >= args.length) throw SYNTAX;
     if (ranges.length === 0) throw NO_RANGES;
-    groups.push({ ranges, target: requireTargetNode(state, words[at + 1] as ByteString) });
+    groups.push({ ranges, target: requireTargetNode(state, args[at + 1] as ByteString) });
     at += 2;
   }
   return groups;

@@ -42,17 +42,17 @@ function parseSlotRange([start, stop]: readonly ByteString[]): readonly [number,
   return [from, to];
 }
 
-function parseOrderBy(words: readonly ByteString[]): {
+function parseOrderBy(args: readonly ByteString[]): {
   readonly isAscending: boolean;
   readonly limit: number;
 } {
-  if (!isKeyword(words[0], 'KEY-COUNT')) throw NO_METRIC;
+  if (!isKeyword(args[0], 'KEY-COUNT')) throw NO_METRIC;
   let limit = SLOT_COUNT;
   let isAscending = false;
-  for (let i = 1; i < words.length; i++) {
-    if (isKeyword(words[i], 'ASC') || isKeyword(words[i], 'DESC')) isAscending = isKeyword(words[i], 'ASC');
-    else if (isKeyword(words[i], 'LIMIT') && i + 1 < words.length) {
-      limit = Number(parseInt64(words[++i] as ByteString) ?? 0);
+  for (let i = 1; i < args.length; i++) {
+    if (isKeyword(args[i], 'ASC') || isKeyword(args[i], 'DESC')) isAscending = isKeyword(args[i], 'ASC');
+    else if (isKeyword(args[i], 'LIMIT') && i + 1 < args.length) {
+      limit = Number(parseInt64(args[++i] as ByteString) ?? 0);
       if (limit < 1 || limit > SLOT_COUNT) throw BAD_LIMIT;
     } else throw SYNTAX;
   }

@@ -18,7 +18,7 @@ const UNKNOWN_ACTION = new ErrorReply(
 );
 const error = (text: string): ErrorReply => new ErrorReply(`ERR ${text}`);
 
-type SlotListParser = (words: readonly ByteString[]) => readonly number[];
+type SlotListParser = (args: readonly ByteString[]) => readonly number[];
 
 const addSlotsHandler =
   (read: SlotListParser): ClusterHandler =>
@@ -63,9 +63,9 @@ function validateSlots(slots: readonly number[], problemOf: (slot: number) => st
 }
 
 function createRangeParser(name: string): SlotListParser {
-  return (words) => {
-    if (words.length % 2 === 1) throw wrongArity(`cluster|${name}`);
-    return parseSlotRanges(words);
+  return (args) => {
+    if (args.length % 2 === 1) throw wrongArity(`cluster|${name}`);
+    return parseSlotRanges(args);
   };
 }
 

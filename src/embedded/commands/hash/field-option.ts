@@ -130,7 +130,7 @@ function readAsValkey(ctx: Context, argv: Argv<-5>, { name, argsPerField }: Gram
   let time: ByteString | undefined;
   for (let i = 2; i < at; i++) {
     const argument = arg(argv, i).toUpperCase();
-    const choice = choices.findIndex((words) => words.includes(argument));
+    const choice = choices.findIndex((args) => args.includes(argument));
     if (choice < 0 || (chosen[choice] ?? argument) !== argument) throw SYNTAX;
     chosen[choice] = argument;
     if (!TIME_FORMS.has(argument)) continue;

@@ -126,7 +126,7 @@ export const sunsubscribe = command(
 );
 
 function subscribeHandler(name: string, kind: SubscriptionKind): Handler {
-  const word = bytes(name);
+  const arg = bytes(name);
   const noListener = new ErrorReply(
     `ERR ${name.toUpperCase()} isn't allowed for a DENY BLOCKING client: a synchronous call cannot receive messages, so subscribe from a client instead`,
   );
@@ -135,21 +135,21 @@ function subscribeHandler(name: string, kind: SubscriptionKind): Handler {
     return new Sequence(
       argv.slice(1).map((channel) => {
         kind.subscribe(ctx, channel);
-        return new Push([word, channel, kind.count(ctx.session)]);
+        return new Push([arg, channel, kind.count(ctx.session)]);
       }),
     );
   };
 }
 
 function unsubscribeHandler(name: string, kind: SubscriptionKind): Handler {
-  const word = bytes(name);
+  const arg = bytes(name);
   return (ctx: Context, argv: Argv) => {
     const channels = argv.length > 1 ? argv.slice(1) : [...kind.subscriptionsOf(ctx.session)];
-    if (channels.length === 0) return new Push([word, null, kind.count(ctx.session)]);
+    if (channels.length === 0) return new Push([arg, null, kind.count(ctx.session)]);
     return new Sequence(
       channels.map((channel) => {
         kind.unsubscribe(ctx, channel);
-        return new Push([word, channel, kind.count(ctx.session)]);
+        return new Push([arg, channel, kind.count(ctx.session)]);
       }),
     );
   };

@@ -40,14 +40,14 @@ interface ListOptions {
   withCode: boolean;
 }
 
-function readListOptions(words: readonly ByteString[]): ListOptions {
+function readListOptions(args: readonly ByteString[]): ListOptions {
   const options: ListOptions = { withCode: false };
-  for (let i = 0; i < words.length; i++) {
-    const word = arg(words, i);
+  for (let i = 0; i < args.length; i++) {
+    const word = arg(args, i);
     if (!options.withCode && isKeyword(word, 'WITHCODE')) options.withCode = true;
     else if (options.pattern === undefined && isKeyword(word, 'LIBRARYNAME')) {
-      if (i === words.length - 1) throw NO_PATTERN;
-      options.pattern = arg(words, ++i);
+      if (i === args.length - 1) throw NO_PATTERN;
+      options.pattern = arg(args, ++i);
     } else throw errorReply(`Unknown argument ${untilNul(word)}`);
   }
   return options;
@@ -61,8 +61,8 @@ function describeLibrary(library: LibraryInfo, withCode: boolean): Reply {
 }
 
 function describeFunction({ name, description, flags }: FunctionInfo): Reply {
-  const words = [...flags].map((flag) => new Status(bytes(flag)));
-  const fields = [bytes('description'), description ?? null, bytes('flags'), new SetReply(words)];
+  const args = [...flags].map((flag) => new Status(bytes(flag)));
+  const fields = [bytes('description'), description ?? null, bytes('flags'), new SetReply(args)];
   return new MapReply([bytes('name'), name, ...fields]);
 }
 

@@ -23,7 +23,7 @@ export function entryReply(id: StreamId, fields: readonly ByteString[]): Reply {
 /** Estimates the heap size of an entry's reply. It is many times the size of the packed entry. */
 export function entryBytes(fields: readonly ByteString[]): number {
   let size = ESTIMATED_BYTES.pushed + 2 * ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.object;
-  for (const word of fields) size += ESTIMATED_BYTES.object + word.length;
+  for (const arg of fields) size += ESTIMATED_BYTES.object + arg.length;
   return size;
 }
 

@@ -30,11 +30,11 @@ export function parseUsers(
   const found = new Map<ByteString, User>();
   const problems: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
-    const words = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '').split(' ');
-    if (words.length === 1 && words[0] === '') continue;
-    if (users.default.terms.compat.allowsAclComments && words[0]?.startsWith('#')) continue;
+    const args = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '').split(' ');
+    if (args.length === 1 && args[0] === '') continue;
+    if (users.default.terms.compat.allowsAclComments && args[0]?.startsWith('#')) continue;
     const location = `${file}:${index + 1}`;
-    const [keyword, name, ...rest] = words;
+    const [keyword, name, ...rest] = args;
     if (keyword !== 'user' || name === undefined)
       problems.push(`${location} should start with user keyword followed by the username. `);
     else if (/[\s\0]/.test(name))
@@ -51,8 +51,8 @@ export function parseUsers(
 }
 
 /** Applies rules one at a time, and returns the error messages for the invalid ones. */
-export function applyRules(user: User, words: readonly string[], location: string): readonly string[] {
-  const { rules, unmatched } = joinSelectors(words, user.terms.compat);
+export function applyRules(user: User, args: readonly string[], location: string): readonly string[] {
+  const { rules, unmatched } = joinSelectors(args, user.terms.compat);
   if (unmatched !== undefined) return [`${location}: Unmatched parenthesis in selector definition.`];
   const problems: string[] = [];
   let hasSyntaxError = false;

@@ -81,7 +81,7 @@ export class CommandSet {
     copy.#rules = this.#rules;
     copy.#allowsAllByDefault = this.#allowsAllByDefault;
     for (const id of this.#exceptions) copy.#exceptions.add(id);
-    for (const [id, words] of this.#allowedFirstArgs) copy.#allowedFirstArgs.set(id, words);
+    for (const [id, args] of this.#allowedFirstArgs) copy.#allowedFirstArgs.set(id, args);
     return copy;
   }
 
@@ -117,19 +117,19 @@ export class CommandSet {
         described.#setAllowed(command, isAllowed);
       }
       if (isAllowed) continue;
-      for (const word of this.#allowedFirstArgs.get(command.id) ?? [])
-        rules.push(`+${command.fullName}|${word}`);
+      for (const arg of this.#allowedFirstArgs.get(command.id) ?? [])
+        rules.push(`+${command.fullName}|${arg}`);
     }
     return rules.join(' ');
   }
 
   /** Records a rule, replacing earlier rules for the same name and for its subcommands. */
   #recordRule(name: string, isAllowed: boolean): void {
-    const word = name.toLowerCase();
+    const arg = name.toLowerCase();
     const others = this.#rules.filter(
-      (rule) => rule.slice(1) !== word && !rule.slice(1).startsWith(`${word}|`),
+      (rule) => rule.slice(1) !== arg && !rule.slice(1).startsWith(`${arg}|`),
     );
-    this.#rules = [...others, `${isAllowed ? '+' : '-'}${word}`];
+    this.#rules = [...others, `${isAllowed ? '+' : '-'}${arg}`];
   }
 
   /**

@@ -69,20 +69,20 @@ export class Selector {
 
   /** Applies one rule, such as `+get`, `~orders:*` or `resetchannels`. @throws AclRuleError if the rule is invalid */
   apply(rule: string): void {
-    const word = rule.toLowerCase();
-    if (word === 'allkeys' || word === '~*') this.#keys = undefined;
-    else if (word === 'resetkeys') this.#keys = [];
-    else if (word === 'allchannels' || word === '&*') this.#channels = undefined;
-    else if (word === 'resetchannels') this.#channels = [];
-    else if (word === 'allcommands' || word === '+@all') this.commands.setAll(true);
-    else if (word === 'nocommands' || word === '-@all') this.commands.setAll(false);
+    const arg = rule.toLowerCase();
+    if (arg === 'allkeys' || arg === '~*') this.#keys = undefined;
+    else if (arg === 'resetkeys') this.#keys = [];
+    else if (arg === 'allchannels' || arg === '&*') this.#channels = undefined;
+    else if (arg === 'resetchannels') this.#channels = [];
+    else if (arg === 'allcommands' || arg === '+@all') this.commands.setAll(true);
+    else if (arg === 'nocommands' || arg === '-@all') this.commands.setAll(false);
     else if (rule[0] === '~' || rule[0] === '%') this.#addKeyPattern(rule);
     else if (rule[0] === '&') this.#addChannelPattern(rule.slice(1));
     else if (rule[0] === '+' || rule[0] === '-') this.#applyCommandRule(rule);
     else if (!this.#limitsDatabases) throwRuleError('syntax');
-    else if (word === 'alldbs') this.#databases = undefined;
-    else if (word === 'resetdbs') this.#databases = [];
-    else if (word.startsWith('db=')) this.#databases = readDatabases(word.slice('db='.length));
+    else if (arg === 'alldbs') this.#databases = undefined;
+    else if (arg === 'resetdbs') this.#databases = [];
+    else if (arg.startsWith('db=')) this.#databases = readDatabases(arg.slice('db='.length));
     else throwRuleError('syntax');
   }
 
@@ -180,8 +180,8 @@ export class Selector {
 
 /** Parses a list of database numbers such as `1,2`, and sorts it. @throws AclRuleError if a number is invalid */
 function readDatabases(text: string): readonly number[] {
-  const words = text.split(',');
-  if (words.some((word) => !/^-?\d+$/.test(word))) throwRuleError('syntax');
-  if (words.some((word) => word.startsWith('-'))) throwRuleError('databaseOutOfRange');
-  return [...new Set(words.map(Number))].sort((a, b) => a - b);
+  const args = text.split(',');
+  if (args.some((arg) => !/^-?\d+$/.test(arg))) throwRuleError('syntax');
+  if (args.some((arg) => arg.startsWith('-'))) throwRuleError('databaseOutOfRange');
+  return [...new Set(args.map(Number))].sort((a, b) => a - b);
 }

@@ -119,15 +119,14 @@ export class User {
   }
 
   #applyRule(rule: string): void {
-    const word = rule.toLowerCase();
-    if (word === 'on' || word === 'off') this.isEnabled = word === 'on';
-    else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload')
-      this.#sanitizePayloadFlag = word;
-    else if (word === 'nopass' || word === 'resetpass') {
-      this.hasNoPassword = word === 'nopass';
+    const arg = rule.toLowerCase();
+    if (arg === 'on' || arg === 'off') this.isEnabled = arg === 'on';
+    else if (arg === 'sanitize-payload' || arg === 'skip-sanitize-payload') this.#sanitizePayloadFlag = arg;
+    else if (arg === 'nopass' || arg === 'resetpass') {
+      this.hasNoPassword = arg === 'nopass';
       this.#passwordHashes = [];
-    } else if (word === 'clearselectors') this.#selectors = this.#selectors.slice(0, 1);
-    else if (word === 'reset') {
+    } else if (arg === 'clearselectors') this.#selectors = this.#selectors.slice(0, 1);
+    else if (arg === 'reset') {
       this.copyFrom(new User(this.name, this.terms));
       this.#sanitizePayloadFlag = 'sanitize-payload';
     } else if (/^[>#<!]/.test(rule)) this.#changePassword(rule);
@@ -172,7 +171,7 @@ function hashPassword(password: ByteString): string {
  * first argument of a selector that is never closed.
  */
 export function joinSelectors(
-  words: readonly string[],
+  args: readonly string[],
   { joinsOpenSelectors }: Pick<ServerBehaviour, 'joinsOpenSelectors'>,
 ): {
   readonly rules: readonly string[];
@@ -180,14 +179,14 @@ export function joinSelectors(
 } {
   const rules: string[] = [];
   let open: string[] = [];
-  for (const word of words) {
-    const isWhole = word.endsWith(')');
+  for (const arg of args) {
+    const isWhole = arg.endsWith(')');
     const isInOpen = joinsOpenSelectors && open.length > 0;
     // In Redis 7.0, a `(` inside an unclosed selector discards that selector and starts a new one.
-    if (word.startsWith('(') && !isWhole && !isInOpen) open = [word];
-    else if (open.length === 0) rules.push(word);
+    if (arg.startsWith('(') && !isWhole && !isInOpen) open = [arg];
+    else if (open.length === 0) rules.push(arg);
     else {
-      open.push(word);
+      open.push(arg);
       if (isWhole) rules.push(open.splice(0).join(' '));
     }
   }

@@ -208,8 +208,8 @@ function applySpecChange(row: CommandSpec, change: SpecChange): CommandSpec {
   };
 }
 
-function applyFlagChanges(words: string, changes = ''): string {
-  const changed = new Set(words.split(' ').filter((word) => word !== ''));
+function applyFlagChanges(args: string, changes = ''): string {
+  const changed = new Set(args.split(' ').filter((arg) => arg !== ''));
   for (const change of changes.split(' ')) {
     if (change.startsWith('+')) changed.add(change.slice(1));
     else changed.delete(change.slice(1));

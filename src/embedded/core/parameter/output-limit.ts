@@ -18,11 +18,11 @@ export type OutputLimits = Readonly<Record<ClientClass, OutputLimit>>;
 
 /** Parses a value of `client-output-buffer-limit`. Classes that it doesn't mention keep their limits from `present`. */
 export function parseOutputLimits(text: string, present: OutputLimits): OutputLimits | { problem: string } {
-  const words = text.split(' ').filter((word) => word !== '');
-  if (words.length % 4 !== 0) return { problem: 'Wrong number of arguments in buffer limit configuration.' };
+  const args = text.split(' ').filter((arg) => arg !== '');
+  if (args.length % 4 !== 0) return { problem: 'Wrong number of arguments in buffer limit configuration.' };
   const limits = { ...present };
-  for (let i = 0; i < words.length; i += 4) {
-    const [name = '', hard = '', soft = '', seconds = ''] = words.slice(i, i + 4);
+  for (let i = 0; i < args.length; i += 4) {
+    const [name = '', hard = '', soft = '', seconds = ''] = args.slice(i, i + 4);
     const limitedClass = parseClientClass(name);
     if (limitedClass === undefined)
       return { problem: 'Invalid client class specified in buffer limit configuration.' };
@@ -46,9 +46,9 @@ export function formatOutputLimits(limits: OutputLimits): string {
 }
 
 function parseClientClass(name: string): ClientClass | undefined {
-  const word = name.toLowerCase();
-  if (word === 'replica') return 'slave';
-  return word === 'normal' || word === 'slave' || word === 'pubsub' ? word : undefined;
+  const arg = name.toLowerCase();
+  if (arg === 'replica') return 'slave';
+  return arg === 'normal' || arg === 'slave' || arg === 'pubsub' ? arg : undefined;
 }
 
 const UNLIMITED: OutputLimit = { hardBytes: 0, softBytes: 0, softSeconds: 0 };

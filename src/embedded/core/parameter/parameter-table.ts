@@ -115,21 +115,21 @@ export function findParameterOf(
   { compat }: { readonly compat: ServerBehaviour },
   name: string,
 ): Parameter | undefined {
-  const word = name.toLowerCase();
+  const arg = name.toLowerCase();
   const { release } = compat;
   if (release === undefined)
-    return Object.hasOwn(NEWER_IN_DEFAULT_ENGINE, word) ? findAddedParameter(word) : findParameter(name);
-  if (isListed(REMOVED_PARAMETERS, release, word)) return undefined;
+    return Object.hasOwn(NEWER_IN_DEFAULT_ENGINE, arg) ? findAddedParameter(arg) : findParameter(name);
+  if (isListed(REMOVED_PARAMETERS, release, arg)) return undefined;
   const found =
     findParameter(name) ??
-    (isListed([...ADDED_PARAMETERS, ...HIDDEN_PARAMETERS], release, word)
-      ? findAddedParameter(word)
+    (isListed([...ADDED_PARAMETERS, ...HIDDEN_PARAMETERS], release, arg)
+      ? findAddedParameter(arg)
       : undefined);
   if (found === undefined) return undefined;
   const [, , rule = found.rule, mutability = found.mutability] =
-    CHANGED_RULES.find(([since, of]) => of === word && isReleaseInRange(release, since)) ?? [];
+    CHANGED_RULES.find(([since, of]) => of === arg && isReleaseInRange(release, since)) ?? [];
   const fixedValue =
-    compat.product === 'valkey' ? (VALKEY_FIXED_VALUES[word] ?? found.fixedValue) : found.fixedValue;
+    compat.product === 'valkey' ? (VALKEY_FIXED_VALUES[arg] ?? found.fixedValue) : found.fixedValue;
   return { ...found, rule, mutability, ...(fixedValue !== undefined && { fixedValue }) };
 }
 

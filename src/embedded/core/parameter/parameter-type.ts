@@ -147,7 +147,7 @@ function parseSizeOrPercent(text: string): ParseResult {
 function parsePercentiles(text: string): ParseResult {
   const values = text
     .split(' ')
-    .filter((word) => word !== '')
+    .filter((arg) => arg !== '')
     .map(Number);
   if (values.some(Number.isNaN)) return { problem: 'Invalid latency-tracking-info-percentiles parameters' };
   if (values.some((value) => value < 0 || value > 100))
@@ -165,19 +165,19 @@ export function shutdownFlagsRule(...further: readonly string[]): ValueRule {
 
 function parseShutdown(known: readonly string[], text: string): ParseResult {
   const given = text.toLowerCase().split(' ');
-  for (const word of given) {
-    const parsed = parseEnum(known, word);
+  for (const arg of given) {
+    const parsed = parseEnum(known, arg);
     if ('problem' in parsed) return parsed;
   }
-  const words = known.filter((word) => word !== 'default' && given.includes(word));
-  if (words.includes('save') && words.includes('nosave'))
+  const args = known.filter((word) => word !== 'default' && given.includes(word));
+  if (args.includes('save') && args.includes('nosave'))
     return { problem: "shutdown options SAVE and NOSAVE can't be used simultaneously" };
-  return { value: words.join(' ') || 'default' };
+  return { value: args.join(' ') || 'default' };
 }
 
-function parseEnum(words: readonly string[], text: string): ParseResult {
-  const word = words.find((each) => each.toLowerCase() === text.toLowerCase());
-  return word === undefined
-    ? { problem: `argument(s) must be one of the following: ${words.join(', ')}` }
-    : { value: word };
+function parseEnum(args: readonly string[], text: string): ParseResult {
+  const arg = args.find((each) => each.toLowerCase() === text.toLowerCase());
+  return arg === undefined
+    ? { problem: `argument(s) must be one of the following: ${args.join(', ')}` }
+    : { value: arg };
 }

@@ -10,11 +10,11 @@ export interface SavePoint {
 
 /** Parses pairs of seconds and changes. An empty string means no save points. Returns undefined for invalid input. */
 export function parseSavePoints(text: string): readonly SavePoint[] | undefined {
-  const words = text.split(' ').filter((word) => word !== '');
-  if (words.length % 2 !== 0) return undefined;
+  const args = text.split(' ').filter((arg) => arg !== '');
+  if (args.length % 2 !== 0) return undefined;
   const points: SavePoint[] = [];
-  for (let i = 0; i < words.length; i += 2) {
-    const [seconds, changes] = [Number(words[i]), Number(words[i + 1])];
+  for (let i = 0; i < args.length; i += 2) {
+    const [seconds, changes] = [Number(args[i]), Number(args[i + 1])];
     if (!Number.isInteger(seconds) || !Number.isInteger(changes) || seconds < 1 || changes < 0)
       return undefined;
     points.push({ seconds, changes });

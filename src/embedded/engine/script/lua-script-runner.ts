@@ -91,14 +91,14 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
   const functions = new FunctionRegistry(host, scripts.random, options);
   return {
     functions: createFunctionRunner(core, caller, functions, (call) => takeOver?.({ ...call, random })),
-    eval: (source, words, mode) => run(scripts.getOrCompile(source), words, mode),
-    evalSha: (sha, words, mode) => run(scripts.fromSha(sha), words, mode),
-    debug(argv, words, mode) {
+    eval: (source, args, mode) => run(scripts.getOrCompile(source), args, mode),
+    evalSha: (sha, args, mode) => run(scripts.fromSha(sha), args, mode),
+    debug(argv, args, mode) {
       const refusal = checkBeforeDebugging(ctx, () => scripts.getOrCompile(argv[1] ?? EMPTY));
       if (refusal !== undefined) return refusal;
       if (ctx.session.debugging === 'copy') return debugOnCopy(core, argv, luaScriptRunner);
       return debugInPlace(caller, () => {
-        const called = words();
+        const called = args();
         const script = scripts.getOrCompile(argv[1] ?? EMPTY);
         const refusal = enterScript(caller, script, called, mode);
         if (refusal !== undefined) throw refusal;
@@ -133,19 +133,19 @@ function withLockedKeys(mode: ScriptMode, { argv, firstKey, firstArg }: ScriptAr
 function enterScript(
   caller: ScriptCaller,
   script: Script,
-  words: ScriptArguments,
+  args: ScriptArguments,
   mode: ScriptMode,
 ): ErrorReply | undefined {
   const { ctx } = caller;
   const { server } = ctx;
   if (server.cluster !== undefined && script.clusterPolicy === 'refuse') return NO_CLUSTER_FLAG_ERROR;
-  if (script.oomPolicy === 'refuse' && !server.memory.admits(words.argv)) return OUT_OF_MEMORY;
+  if (script.oomPolicy === 'refuse' && !server.memory.admits(args.argv)) return OUT_OF_MEMORY;
   const refusal = checkFlagsForRole(server, ctx.session, script);
   if (refusal !== undefined) return refusal;
   if (mode.readonly && script.mayWrite) return WRITE_FLAG_IN_READ_ONLY_CALL;
   const own = script.isReadonly ? READ_ONLY_MODE : withOomPolicy(script.oomPolicy, mode);
   caller.enter(
-    withSlotRestriction(server, script.clusterPolicy, script.locksKeys ? withLockedKeys(own, words) : own),
+    withSlotRestriction(server, script.clusterPolicy, script.locksKeys ? withLockedKeys(own, args) : own),
   );
   return undefined;
 }

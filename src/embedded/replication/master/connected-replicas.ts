@@ -49,7 +49,7 @@ const REPLCONF_HANDLERS: Readonly<Record<string, (replica: RemoteReplica, value:
     if (parts === undefined) throw new ErrorReply('ERR Missing rdb-filter-only values');
     const unknown = parts.find((part) => toLower(part) !== 'functions');
     if (unknown !== undefined) throw new ErrorReply(`ERR Unsupported rdb-filter-only option: ${unknown}`);
-    replica.snapshotFilter = parts.length === 0 ? 'nothing' : 'functions';
+    replica.keylessSnapshot = parts.length === 0 ? 'nothing' : 'functions';
   },
   version: (replica, value) => {
     const [, version] = /^(\d+\.\d+)\.\d+$/.exec(value) ?? [];

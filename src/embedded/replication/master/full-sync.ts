@@ -27,8 +27,8 @@ export class FullSync {
     try {
       while (this.#getWaitingReplicas().length > 0 && !this.#source.core.isClosed) {
         for (const replica of this.#getWaitingReplicas())
-          if (replica.snapshotFilter !== undefined)
-            await this.#sendWithoutKeys(replica, replica.snapshotFilter);
+          if (replica.keylessSnapshot !== undefined)
+            await this.#sendWithoutKeys(replica, replica.keylessSnapshot);
         const [next] = this.#getWaitingReplicas();
         if (next !== undefined) await this.#sendSnapshot(next.valkeyVersion);
       }

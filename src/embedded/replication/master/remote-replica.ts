@@ -31,7 +31,7 @@ export class RemoteReplica {
   /** The replica's Valkey version. Undefined for Redis, which doesn't report its version. */
   valkeyVersion: number | undefined;
   /** Set if the client wants a snapshot without keys, containing only the functions or nothing at all. */
-  snapshotFilter: 'functions' | 'nothing' | undefined;
+  keylessSnapshot: 'functions' | 'nothing' | undefined;
   readonly #core: Core;
   /** The writes since the snapshot began, which are sent after it. */
   #bufferedWrites: Buffer[] = [];

@@ -35,8 +35,8 @@ export interface HandshakeOptions {
 export async function performHandshake(core: Core, options: HandshakeOptions): Promise<PsyncReply> {
   const { input, send, resyncPosition, isFailover } = options;
   // Settings are already byte strings, so don't encode them again.
-  const ask = (...words: readonly (string | number)[]): Promise<string> => {
-    send(encodeRequest(words.map((word) => bytes(String(word)))));
+  const ask = (...args: readonly (string | number)[]): Promise<string> => {
+    send(encodeRequest(args.map((arg) => bytes(String(arg)))));
     return input.readLine();
   };
   const { masterauth, masteruser } = core.config;
@@ -61,9 +61,9 @@ function readPsyncReply(
   answer: string,
   { isFailover, sync }: { readonly isFailover: boolean; readonly sync: () => void },
 ): PsyncReply {
-  const [word, id, offset] = answer.split(' ');
-  if (word === '+CONTINUE') return { kind: 'continue', id };
-  if (word === '+FULLRESYNC' && id?.length === 40 && /^\d+$/.test(offset ?? ''))
+  const [arg, id, offset] = answer.split(' ');
+  if (arg === '+CONTINUE') return { kind: 'continue', id };
+  if (arg === '+FULLRESYNC' && id?.length === 40 && /^\d+$/.test(offset ?? ''))
     return { kind: 'full', id, offset: Number(offset) };
   if (!answer.startsWith('-')) throw new Error(`Unexpected reply to PSYNC from master: ${answer}`);
   if (isFailover || RETRYABLE_ERROR.test(answer))

@@ -52,13 +52,13 @@ export class CallDirectory {
    * Sends a call to the debugger and blocks until it has a result. Returns undefined if the call should run locally
    * instead.
    */
-  sendCallAndWait<Outcome>(words: object, data: Uint8Array): Outcome | undefined {
+  sendCallAndWait<Outcome>(args: object, data: Uint8Array): Outcome | undefined {
     const path = `${this.#path}/${this.#prefix}-${++this.#callCount}`;
     const files = callFilePaths(path);
     const sinceMs = this.#world.monotonicMs();
     try {
       writeFileSync(files.data, data);
-      writeFileSync(`${path}.new`, JSON.stringify(words));
+      writeFileSync(`${path}.new`, JSON.stringify(args));
       retryWhileBusy(() => renameSync(`${path}.new`, files.words));
     } catch (error) {
       if (this.#hasDebugger)

@@ -10,7 +10,7 @@ import type { RecordedCall } from './replay.ts';
 export type WritePredicate = (argv: RecordedCall['argv'], key?: ByteString) => boolean;
 
 type Watch =
-  | { readonly kind: 'expression'; readonly expression: Expression; readonly function: number }
+  | { readonly kind: 'expression'; readonly expression: Expression; readonly frameId: number }
   | { readonly kind: 'key'; readonly key: ByteString };
 
 /** Called at each line. Describes what has changed since the previous line, or returns undefined. */
@@ -37,7 +37,7 @@ export class Watches {
 
   /** Watches an expression, evaluated in the stack frame `scope` (see `Navigator.frameIdAt`). */
   add(text: string, scope: number): void {
-    this.#watches.push({ kind: 'expression', expression: new Expression(text), function: scope });
+    this.#watches.push({ kind: 'expression', expression: new Expression(text), frameId: scope });
   }
 
   /** Watches for commands that write to `key`. */
@@ -62,10 +62,7 @@ export class Watches {
     });
   }
 
-  #createValueTracker({
-    expression,
-    function: scope,
-  }: Extract<Watch, { kind: 'expression' }>): ChangeTracker {
+  #createValueTracker({ expression, frameId: scope }: Extract<Watch, { kind: 'expression' }>): ChangeTracker {
     let last: string | undefined;
     return (event) => {
       if (this.#debuggee.entryStepOf(event.call) !== scope) return undefined;

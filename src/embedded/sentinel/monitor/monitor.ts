@@ -114,10 +114,10 @@ export class Monitor {
     this.#correctRoles();
   }
 
-  /** Implements SENTINEL SET. `words` is the option and its value, for the `+set` event. */
-  change(settings: Partial<MonitorSettings>, words: string): void {
+  /** Implements SENTINEL SET. `args` is the option and its value, for the `+set` event. */
+  change(settings: Partial<MonitorSettings>, args: string): void {
     this.settings = { ...this.settings, ...settings };
-    this.#publish('+set', `${this.#formatEndpoint(this.master)} ${words}`);
+    this.#publish('+set', `${this.#formatEndpoint(this.master)} ${args}`);
   }
 
   /** Implements SENTINEL MONITOR: starts monitoring the group under this name. */

@@ -77,7 +77,7 @@ function checkCommandCall(
   isCaught: boolean,
 ): Value {
   const { report, target, portability, validRequests, callsSetresp } = settings;
-  for (const arg of args) settings.helpers?.addPlainUse(arg);
+  for (const arg of args) settings.helpers?.addScalarUse(arg);
   if (values.length === 0) {
     if (!mayHaveMore) reportNoCommand(at, report);
     return UNKNOWN;

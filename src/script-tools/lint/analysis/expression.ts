@@ -348,7 +348,7 @@ export class ExpressionAnalyzer {
     if (e.operator === '==' || e.operator === '~=') this.missingKeys.recordComparison(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
       for (const value of [left, right]) this.missingKeys.checkUse(value, e.at);
-    if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addPlainUse(side);
+    if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addScalarUse(side);
     else if (/[<>]/.test(e.operator)) this.growingArrays.recordComparison(e);
     if (this.#settings.revise !== undefined) this.environment = narrowAfterOperation(e, this.environment);
     // Comparing two numeric strings is fine if the script has checked their lengths, because digit strings of equal

@@ -37,7 +37,7 @@ export class CallFollower implements HelperCalls {
     this.#functions.set(body, environment);
   }
 
-  addPlainUse(e: Expression): void {
+  addScalarUse(e: Expression): void {
     if (e.kind !== 'name' || e.variable?.kind !== 'parameter') return;
     this.#plainUses.set(e.variable, (this.#plainUses.get(e.variable) ?? new Set()).add(e));
   }

@@ -361,7 +361,7 @@ export class StatementAnalyzer {
     this.#loops = [];
     if (callback !== undefined) this.#bindKeysAndArguments(body);
     else if (this.#settings.portability !== undefined) this.#tagParameterValues(body);
-    const isOpen = expressions.missingKeys.inFunction(() => this.analyzeBlock(body.block));
+    const isOpen = expressions.missingKeys.withinFunctionScope(() => this.analyzeBlock(body.block));
     if (isOpen && callback !== undefined) this.#settings.onReply?.(undefined, NIL, expressions.values);
     expressions.frame = outer;
     expressions.environment = before;

@@ -106,7 +106,7 @@ export class MissingKeyTracker {
    * Analyses a function body, then forgets the keys that it refers to by a plain variable name. Outside the function,
    * the same name may refer to another key.
    */
-  inFunction<Result>(body: () => Result): Result {
+  withinFunctionScope<Result>(body: () => Result): Result {
     const count = this.#keys.length;
     const result = body();
     this.#keys.push(...this.#keys.splice(count).filter(({ key }) => key.kind !== 'name'));

@@ -56,7 +56,7 @@ export interface HelperFunction {
 export interface HelperCalls {
   addFunction(body: FunctionBody, environment: Environment): void;
   /** Records that a parameter is used where any string or number will do: in `..`, or as an argument of a command. */
-  addPlainUse(e: Expression): void;
+  addScalarUse(e: Expression): void;
   addCall(body: FunctionBody, call: Call, args: Arguments): void;
 }
 

@@ -70,9 +70,9 @@ function isUnbounded(name: string, { table }: Value, { words, mayHaveMore }: Cal
 function selectReply(
   values: readonly Value[],
   cases: readonly ReplyCase[],
-  { areAllConstant, has }: CallOptions,
+  { areOptionsConstant, has }: CallOptions,
 ): Value {
-  if (!areAllConstant) return mergeReplies(values);
+  if (!areOptionsConstant) return mergeReplies(values);
   return values[cases.findLastIndex(({ options }) => options.length === 0 || options.some(has))] as Value;
 }
 
@@ -131,7 +131,7 @@ function isWholeRange({ words }: CallArguments): boolean {
 
 interface CallOptions {
   /** Whether all options of the call are constants. */
-  readonly areAllConstant: boolean;
+  readonly areOptionsConstant: boolean;
   /**
    * Whether the call has an option such as `GET`. A lower-case name refers to an optional argument such as `count`,
    * which is assumed to be present if the call has any optional arguments.
@@ -141,7 +141,7 @@ interface CallOptions {
 
 function optionsOf(command: Command, { words, mayHaveMore }: CallArguments): CallOptions {
   const { arity, fullName } = command;
-  if (!mayHaveMore && words.length === Math.abs(arity)) return { areAllConstant: true, has: () => false };
+  if (!mayHaveMore && words.length === Math.abs(arity)) return { areOptionsConstant: true, has: () => false };
   const args = readSyntax(command);
   const first = args.findIndex(isOptional);
   const taking = new Set(tokensWithValue(args));
@@ -154,7 +154,7 @@ function optionsOf(command: Command, { words, mayHaveMore }: CallArguments): Cal
   const hasMore = args.slice(first).some((each) => !isOptional(each));
   const isKnown = hasMore ? found[0] !== undefined : !found.includes(undefined);
   return {
-    areAllConstant: isKnown && !mayHaveMore,
+    areOptionsConstant: isKnown && !mayHaveMore,
     has: (name) => name === name.toLowerCase() || found.includes(name),
   };
 }

@@ -139,7 +139,7 @@ export function findConflict(
  * The argument indexes that the match may have reached, in ascending order. The matcher tracks all alternatives at
  * once, like an NFA.
  */
-type Positions = readonly number[];
+type ArgumentIndexes = readonly number[];
 
 const NOTHING: ExpectedArgument = { type: 'nothing', name: '' };
 
@@ -168,7 +168,7 @@ class SyntaxMatcher {
   }
 
   /** Records a failed match. Only the furthest failure is kept, with all the options that were expected there. */
-  #recordFailure(index: number, wanted: ExpectedArgument): Positions {
+  #recordFailure(index: number, wanted: ExpectedArgument): ArgumentIndexes {
     const { index: furthest, expected: known, validOptions: others } = this.#furthestMismatch;
     if (index < furthest) return [];
     const isFirst = index > furthest;
@@ -183,14 +183,14 @@ class SyntaxMatcher {
   }
 
   /** Matches one argument. Returns the position after it, or no position if it is missing or invalid. */
-  #matchOne(at: number, wanted: ExpectedArgument, fits: (text: ByteString) => boolean): Positions {
+  #matchOne(at: number, wanted: ExpectedArgument, fits: (text: ByteString) => boolean): ArgumentIndexes {
     const { length } = this.#argumentValues;
     if (at >= length) return this.#settings.mayHaveMore ? [length] : this.#recordFailure(length, wanted);
     const text = this.#argumentValues[at];
     return text === undefined || fits(text) ? [at + 1] : this.#recordFailure(at, wanted);
   }
 
-  #matchSequence(parts: readonly Argument[], from: Positions): Positions {
+  #matchSequence(parts: readonly Argument[], from: ArgumentIndexes): ArgumentIndexes {
     let positions = from;
     for (let i = 0; i < parts.length && positions.length > 0; ) {
       const count = countOptionsFrom(parts, i);
@@ -210,19 +210,19 @@ class SyntaxMatcher {
   }
 
   /** Matches any number of these options, in any order. If one of them is required, at least one must match. */
-  #matchOptions(parts: readonly Argument[], from: Positions): Positions {
-    const once = (positions: Positions): Positions =>
-      mergePositions(
+  #matchOptions(parts: readonly Argument[], from: ArgumentIndexes): ArgumentIndexes {
+    const once = (positions: ArgumentIndexes): ArgumentIndexes =>
+      mergeArgumentIndexes(
         parts.map((part) =>
           this.#matchArgument({ ...part, flags: without(part.flags, 'optional') }, positions),
         ),
       );
     const found = matchZeroOrMore(once, once(from));
-    return parts.every(isOptional) ? mergePositions([from, found]) : found;
+    return parts.every(isOptional) ? mergeArgumentIndexes([from, found]) : found;
   }
 
   /** Matches a count, such as `numkeys`, followed by that many arguments. */
-  #matchCounted(number: Argument, counted: Argument, from: Positions): Positions {
+  #matchCounted(number: Argument, counted: Argument, from: ArgumentIndexes): ArgumentIndexes {
     const item = { ...counted, flags: [] };
     const all = from.map((at) => {
       const start = this.#matchArgument(number, [at]);
@@ -235,30 +235,30 @@ class SyntaxMatcher {
         positions = this.#matchArgument(item, positions);
       return positions;
     });
-    return mergePositions(all);
+    return mergeArgumentIndexes(all);
   }
 
-  #matchArgument(argument: Argument, from: Positions): Positions {
+  #matchArgument(argument: Argument, from: ArgumentIndexes): ArgumentIndexes {
     const { flags = [] } = argument;
     const { target } = this.#settings;
     const isThere = target === undefined || includesFeature(target.release, argument);
     if (!isThere)
       return isOptional(argument) ? from : this.#recordFailures(from, argument.token ?? argument.name);
-    const once = (positions: Positions): Positions =>
-      mergePositions(positions.map((at) => this.#matchValue(argument, this.#matchToken(argument, at))));
+    const once = (positions: ArgumentIndexes): ArgumentIndexes =>
+      mergeArgumentIndexes(positions.map((at) => this.#matchValue(argument, this.#matchToken(argument, at))));
     let found = once(from);
     if (flags.includes('multiple_token')) found = matchZeroOrMore(once, found);
     else if (flags.includes('multiple'))
       found = matchZeroOrMore((each) => this.#matchValue(argument, each), found);
-    return isOptional(argument) ? mergePositions([from, found]) : found;
+    return isOptional(argument) ? mergeArgumentIndexes([from, found]) : found;
   }
 
-  #recordFailures(from: Positions, name: string): Positions {
+  #recordFailures(from: ArgumentIndexes, name: string): ArgumentIndexes {
     for (const at of from) this.#recordFailure(at, { type: 'option', name });
     return [];
   }
 
-  #matchToken({ token }: Argument, at: number): Positions {
+  #matchToken({ token }: Argument, at: number): ArgumentIndexes {
     if (token === undefined) return [at];
     return this.#matchOne(
       at,
@@ -268,14 +268,16 @@ class SyntaxMatcher {
   }
 
   /** Matches what follows an argument's keyword: nothing, a single value, or nested arguments. */
-  #matchValue(argument: Argument, from: Positions): Positions {
+  #matchValue(argument: Argument, from: ArgumentIndexes): ArgumentIndexes {
     const { type, parts } = argument;
     if (type === 'pure-token') return from;
     if (type === 'oneof' && parts !== undefined)
-      return mergePositions(parts.map((part) => this.#matchArgument(part, from)));
+      return mergeArgumentIndexes(parts.map((part) => this.#matchArgument(part, from)));
     if (parts !== undefined) return this.#matchSequence(parts, from);
     const wanted = expectedArgumentFor(argument);
-    return mergePositions(from.map((at) => this.#matchOne(at, wanted, (text) => isOfType(text, wanted))));
+    return mergeArgumentIndexes(
+      from.map((at) => this.#matchOne(at, wanted, (text) => isOfType(text, wanted))),
+    );
   }
 }
 
@@ -313,19 +315,22 @@ function beginsWithToken({ token, type, parts }: Argument): boolean {
   return type === 'oneof' ? parts.every(beginsWithToken) : beginsWithToken(parts[0] as Argument);
 }
 
-function mergePositions(all: readonly Positions[]): Positions {
+function mergeArgumentIndexes(all: readonly ArgumentIndexes[]): ArgumentIndexes {
   return all.reduce(
     (a, b) => (a.length === 0 ? b : b.length === 0 ? a : sortPositions(new Set(a.concat(b)))),
     [],
   );
 }
 
-function sortPositions(positions: ReadonlySet<number>): Positions {
+function sortPositions(positions: ReadonlySet<number>): ArgumentIndexes {
   return [...positions].sort((a, b) => a - b);
 }
 
 /** Returns all positions that can be reached by repeating a step zero or more times. */
-function matchZeroOrMore(step: (positions: Positions) => Positions, from: Positions): Positions {
+function matchZeroOrMore(
+  step: (positions: ArgumentIndexes) => ArgumentIndexes,
+  from: ArgumentIndexes,
+): ArgumentIndexes {
   const known = new Set(from);
   for (let fresh = from; fresh.length > 0; ) {
     fresh = step(fresh).filter((at) => !known.has(at));

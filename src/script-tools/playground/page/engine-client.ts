@@ -126,7 +126,7 @@ export class EngineClient {
     else if ('id' in message && message.id !== this.#runId) return;
     if (message.kind === 'begun') this.#unacknowledgedRun = undefined;
     this.#listener.onMessage(message);
-    if (message.kind !== 'moment') return;
+    if (message.kind !== 'step-state') return;
     this.#isMoving = false;
     if (this.#pendingStep !== undefined) this.go(this.#pendingStep);
   }

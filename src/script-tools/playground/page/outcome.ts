@@ -8,8 +8,8 @@ const MAX_PREVIEW_LENGTH = 200;
 const HIGHLIGHT_MS = 800;
 
 /** Renders the reply if the script has finished, or else the variables at the current line. */
-export function renderCurrentStep(run: Run, moment: StepState): readonly Node[] {
-  if (moment.line !== undefined) return [...renderStopped(run, moment), renderVariables(moment)];
+export function renderCurrentStep(run: Run, stepState: StepState): readonly Node[] {
+  if (stepState.line !== undefined) return [...renderStopped(run, stepState), renderVariables(stepState)];
   return [renderReply(run)];
 }
 
@@ -60,10 +60,12 @@ function renderReply({ reply = '', isError }: Run): Node {
  *
  * @param go called with a command's step when it is clicked
  */
-export function renderCommands(run: Run, moment: StepState, go: (step: number) => void): readonly Node[] {
+export function renderCommands(run: Run, stepState: StepState, go: (step: number) => void): readonly Node[] {
   if (run.commandCount === 0)
     return [element('p', { class: 'quiet' }, "The script didn't call any Redis commands.")];
-  const items = run.commands.map((command, index) => renderCommand(command, index < moment.commandCount, go));
+  const items = run.commands.map((command, index) =>
+    renderCommand(command, index < stepState.commandCount, go),
+  );
   const hidden = run.commandCount - run.commands.length;
   return [
     element('ol', { class: 'commands' }, ...items),

@@ -151,14 +151,14 @@ export class Playground {
         break;
       case 'ran':
         this.#showRun(message.run);
-        this.#showStep(message.run, message.moment);
+        this.#showStep(message.run, message.stepState);
         if (this.#linkedStep !== undefined) this.#timeline.go(this.#linkedStep);
         this.#linkedStep = undefined;
         if (this.#linkedCommands !== undefined) this.#clientPanel.type(this.#linkedCommands.split('\n'));
         this.#linkedCommands = undefined;
         break;
-      case 'moment':
-        if (this.#lastRun !== undefined) this.#showStep(this.#lastRun, message.moment);
+      case 'step-state':
+        if (this.#lastRun !== undefined) this.#showStep(this.#lastRun, message.stepState);
         break;
       case 'timed':
         this.#showTiming(message.timing);
@@ -190,18 +190,18 @@ export class Playground {
     elementById('printed', HTMLElement).textContent = run.printed.join('\n');
   }
 
-  #showStep(run: Run, moment: StepState): void {
-    const { line, step } = moment;
+  #showStep(run: Run, stepState: StepState): void {
+    const { line, step } = stepState;
     this.#shownStep = line === undefined ? undefined : step;
-    this.#timeline.showStep(moment);
+    this.#timeline.showStep(stepState);
     this.#form.highlightLine(line);
     elementById('now-title', HTMLElement).textContent =
       line === undefined ? 'Reply' : `Variables before line ${line}`;
-    elementById('now', HTMLElement).replaceChildren(...renderCurrentStep(run, moment));
-    showPreview(run, moment);
-    this.#showData(moment, false);
+    elementById('now', HTMLElement).replaceChildren(...renderCurrentStep(run, stepState));
+    showPreview(run, stepState);
+    this.#showData(stepState, false);
     elementById('commands', HTMLElement).replaceChildren(
-      ...renderCommands(run, moment, (step) => this.#engineClient.go(step)),
+      ...renderCommands(run, stepState, (step) => this.#engineClient.go(step)),
     );
     void this.#saveToUrl();
   }

@@ -52,11 +52,11 @@ export class ConsoleClients {
 
   /** Splits a line into arguments as redis-cli does, and runs the command. */
   runLine(client: number, line: string): void {
-    const words = splitArguments(fromText(line));
-    if (words === undefined) this.#onReply(client, 'Invalid argument(s)', false);
-    else if (words[0]?.toLowerCase() === 'help')
-      this.#onReply(client, helpText(words.slice(1).map(toText)), false);
-    else if (words.length > 0) this.#send(client, words);
+    const args = splitArguments(fromText(line));
+    if (args === undefined) this.#onReply(client, 'Invalid argument(s)', false);
+    else if (args[0]?.toLowerCase() === 'help')
+      this.#onReply(client, helpText(args.slice(1).map(toText)), false);
+    else if (args.length > 0) this.#send(client, args);
   }
 
   /** Runs the editor's script from this client, with EVAL or FCALL. */

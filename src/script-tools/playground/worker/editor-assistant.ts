@@ -25,8 +25,8 @@ export class EditorAssistant {
   /** Returns completions for the word that ends at offset `at`. */
   complete(text: string, at: number): Completions {
     const request = requestAt(text, at);
-    const word = request?.args[request.index];
-    const written = text.slice(word?.start ?? at, at);
+    const arg = request?.args[request.index];
+    const written = text.slice(arg?.start ?? at, at);
     if (request !== undefined && /^['"]/.test(written)) {
       const before = request.args.slice(0, request.index).map((each) => each.text);
       return { from: at - written.length + 1, names: completionsAfter(before).map(toCompletion) };
@@ -49,12 +49,12 @@ export class EditorAssistant {
       };
     }
     const request = requestAt(text, at);
-    const word = request?.args[request.index];
-    const words = request?.args.map((each) => each.text) ?? [];
-    const command = word?.text === undefined ? undefined : commandOf(words);
-    if (command === undefined || word === undefined) return undefined;
-    const reply = `Return type in Lua: ${replyTypeText(command, words)}`;
-    return { start: word.start, end: word.end, code: usageOf(command), text: `${command.summary}\n${reply}` };
+    const arg = request?.args[request.index];
+    const args = request?.args.map((each) => each.text) ?? [];
+    const command = arg?.text === undefined ? undefined : commandOf(args);
+    if (command === undefined || arg === undefined) return undefined;
+    const reply = `Return type in Lua: ${replyTypeText(command, args)}`;
+    return { start: arg.start, end: arg.end, code: usageOf(command), text: `${command.summary}\n${reply}` };
   }
 
   /**

@@ -94,17 +94,17 @@ function readUnknownType(): ReturnType<ValueReader> {
   return { size: 0, rows: [] };
 }
 
-function toPairs(words: readonly ByteString[]): readonly SnapshotRow[] {
+function toPairs(args: readonly ByteString[]): readonly SnapshotRow[] {
   const parts: SnapshotRow[] = [];
-  for (let i = 0; i + 1 < words.length; i += 2)
-    parts.push({ name: quoteValue(words[i] as ByteString), text: quoteValue(words[i + 1] as ByteString) });
+  for (let i = 0; i + 1 < args.length; i += 2)
+    parts.push({ name: quoteValue(args[i] as ByteString), text: quoteValue(args[i + 1] as ByteString) });
   return parts;
 }
 
-function quoteValue(word: ByteString): string {
-  return word.length <= MAX_CHARACTERS
-    ? quoteArgument(word)
-    : `${quoteArgument(bytes(word.slice(0, MAX_CHARACTERS)))}…`;
+function quoteValue(arg: ByteString): string {
+  return arg.length <= MAX_CHARACTERS
+    ? quoteArgument(arg)
+    : `${quoteArgument(bytes(arg.slice(0, MAX_CHARACTERS)))}…`;
 }
 
 function stringOf(reply: Reply): string {

@@ -37,13 +37,13 @@ class PageWorker {
     go: ({ id, step }) => {
       if (id !== this.#currentRunId || this.#isRunning) return;
       this.#closeConsole();
-      this.#send({ kind: 'moment', id, moment: this.#workbench.goTo(step) });
+      this.#send({ kind: 'step-state', id, stepState: this.#workbench.goTo(step) });
     },
     time: ({ id, input }) => this.#send({ kind: 'timed', id, timing: this.#workbench.profile(input) }),
     seek: ({ id, line }) => {
       if (id !== this.#currentRunId || this.#isRunning) return;
       this.#closeConsole();
-      this.#send({ kind: 'moment', id, moment: this.#workbench.seekLine(line) });
+      this.#send({ kind: 'step-state', id, stepState: this.#workbench.seekLine(line) });
     },
     stop: () => {
       this.#isStopped = true;
@@ -71,7 +71,7 @@ class PageWorker {
     if (this.#currentRunId !== id) return;
     this.#isRunning = false;
     this.#closeConsole();
-    this.#send({ kind: 'ran', id, run, moment: this.#workbench.goTo(run.stepCount) });
+    this.#send({ kind: 'ran', id, run, stepState: this.#workbench.goTo(run.stepCount) });
   }
 
   #answerTo({ about, script, at }: HelpRequest): Completions | HoverInfo | undefined {

@@ -52,7 +52,7 @@ function recordScriptCallers(exported: { default: object }): void {
   recordScriptCalls(
     findPrototype(exported, 'default') ?? {},
     'addCommand',
-    (words: readonly unknown[]) => words,
+    (args: readonly unknown[]) => args,
   );
 }
 
@@ -246,8 +246,8 @@ function interceptCommands(
     queuePrototype,
     'addCommand',
     (addCommand) =>
-      function (this: object, words: readonly unknown[], ...rest: unknown[]) {
-        const add = () => addCommand.call(this, words, ...rest);
+      function (this: object, args: readonly unknown[], ...rest: unknown[]) {
+        const add = () => addCommand.call(this, args, ...rest);
         if (socket === undefined) return add();
         let resolve: (reply: unknown) => void = ignore;
         const own = socket;
@@ -259,8 +259,8 @@ function interceptCommands(
           realSetImmediate(() => own.emit('drain'));
         };
         const isHeld = router.intercept(createNodeRedisControl(socket), {
-          name: words[0],
-          argv: () => words,
+          name: args[0],
+          argv: () => args,
           send,
         });
         return isHeld ? new Promise((settle) => (resolve = settle)) : add();

@@ -42,9 +42,9 @@ export function createPortClient(connection: PortConnection, sender: () => Sende
   const send = (name: string, given: readonly unknown[]): unknown => {
     const callback = given.at(-1);
     const hasCallback = typeof callback === 'function';
-    const words: Argument[] = [];
-    flattenArguments(words, hasCallback ? given.slice(0, -1) : given);
-    const promise = sendCommand(connection, sender(), name, words);
+    const args: Argument[] = [];
+    flattenArguments(args, hasCallback ? given.slice(0, -1) : given);
+    const promise = sendCommand(connection, sender(), name, args);
     if (!hasCallback) return promise;
     // Discard the callback's return value, so that a promise it returns isn't chained to ours.
     promise.then(
@@ -77,21 +77,21 @@ function sendCommand(
   connection: PortConnection,
   sender: Sender,
   name: string,
-  words: readonly Argument[],
+  args: readonly Argument[],
 ): Promise<unknown> {
   return connection.sendCall({
     describeRequest: () =>
-      [name, ...words].map(String).join(' ').replace(/\s+/g, ' ').slice(0, MAX_DESCRIPTION_LENGTH),
-    execute: () => connection.server.runOnMaster(sender, (engine) => engine.call(name, ...words)),
+      [name, ...args].map(String).join(' ').replace(/\s+/g, ' ').slice(0, MAX_DESCRIPTION_LENGTH),
+    execute: () => connection.server.runOnMaster(sender, (engine) => engine.call(name, ...args)),
     isSynchronous: true,
     describeReply: (result) => JSON.stringify(result ?? null).slice(0, MAX_DESCRIPTION_LENGTH),
   });
 }
 
 /** Flattens nested arrays of arguments. `Array.flat` is avoided because it took a sixteenth of a run's time. */
-function flattenArguments(words: Argument[], given: readonly unknown[]): void {
-  for (const word of given) {
-    if (Array.isArray(word)) flattenArguments(words, word);
-    else words.push(word as Argument);
+function flattenArguments(args: Argument[], given: readonly unknown[]): void {
+  for (const arg of given) {
+    if (Array.isArray(arg)) flattenArguments(args, arg);
+    else args.push(arg as Argument);
   }
 }

@@ -9,9 +9,9 @@ const MAX_MESSAGE_LENGTH = 240;
 
 /** Formats the requests in a chunk of bytes. */
 export function formatRequests(bytes: Buffer): string {
-  const words = extractRespValues(bytes, (word) => truncate(word, MAX_ARGUMENT_LENGTH));
+  const args = extractRespValues(bytes, (arg) => truncate(arg, MAX_ARGUMENT_LENGTH));
   // A request may also be in the inline format.
-  return truncate(words.length > 0 ? words.join(' ') : bytes.toString('latin1').trim(), MAX_MESSAGE_LENGTH);
+  return truncate(args.length > 0 ? args.join(' ') : bytes.toString('latin1').trim(), MAX_MESSAGE_LENGTH);
 }
 
 /** Formats the replies in a chunk of bytes. */

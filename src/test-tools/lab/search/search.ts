@@ -205,12 +205,12 @@ class RandomSearch {
   #shrinkingMs = 0;
   #seedCount = 0;
   #failingRunCount = 0;
-  readonly #setUpCheck: SetUpCheck;
+  readonly #setupValidator: SetUpCheck;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#tally = new Tally(options.adapter.name);
-    this.#setUpCheck = new SetUpCheck(options.adapter.name);
+    this.#setupValidator = new SetUpCheck(options.adapter.name);
     this.#level = options.level ?? 'port';
     this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
   }
@@ -223,7 +223,7 @@ class RandomSearch {
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { problemDescription: complaint } = this.#setUpCheck;
+    const { problemDescription: complaint } = this.#setupValidator;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
@@ -253,7 +253,7 @@ class RandomSearch {
     const replay = this.#replayOf(seed, plan);
     const [history, verdict] = await this.#runAndCheck(replay);
     this.#tally.add(history, verdict);
-    this.#setUpCheck.addRun(history);
+    this.#setupValidator.addRun(history);
     const violations = verdict.violations.filter(wanted);
     if (violations.length > 0) this.#failingRunCount++;
     for (const violation of violations) {

@@ -39,7 +39,7 @@ export class RequestFormatter {
       return [
         upper.replace('SHA', ''),
         script,
-        ...rest.slice(1).map((word) => formatArgument(word as Argv[0])),
+        ...rest.slice(1).map((arg) => formatArgument(arg as Argv[0])),
       ].join(' ');
     }
     if (upper === 'SCRIPT' && first.toUpperCase() === 'LOAD')

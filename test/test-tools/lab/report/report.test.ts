@@ -131,7 +131,7 @@ Violated: a bug, because all assumptions held. Excused: violated only after an a
 });
 
 describe('the JUnit report', () => {
-  it('fails a test case for a bug, skips inapplicable guarantees, and only prints violations caused by excessive faults', () => {
+  it('fails a test case for a bug, skips inapplicable guarantees, and logs violations under broken assumptions without failing', () => {
     const xml = reportJunit(FIVE);
     expect(xml).toContain(
       '<testsuite name="bad" tests="1" failures="1" errors="0" skipped="0" time="0.000">',
