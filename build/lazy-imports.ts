@@ -207,7 +207,7 @@ export const LAZY_PARTS: LazyParts = {
   'test-servers': {
     'test-tools/testing/servers.ts': ['test-tools/testing/global-servers.ts'],
     [ENGINE]: ['test-tools/testing/mirror.ts'],
-    'embedded/engine/command-error.ts': ['test-tools/testing/mirror.ts'],
+    'base/plain/command-error.ts': ['test-tools/testing/mirror.ts'],
   },
   upstash: { 'embedded/upstash/http-server.ts': [ENVIRONMENT] },
   'upstash-fetch': {
@@ -249,7 +249,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/rdb/rdb-writer.ts': [PAYLOAD],
     'embedded/rdb/value/read-value.ts': [PAYLOAD],
   },
-  names: { 'embedded/engine/field-name.ts': ['embedded/engine/plain-reply.ts'] },
+  names: { 'base/plain/field-name.ts': ['base/plain/plain-reply.ts'] },
   vectors: {
     'embedded/persistence/value/vectors-from-rdb.ts': ['embedded/persistence/value/from-rdb.ts'],
     'embedded/persistence/value/write-vectors.ts': [

@@ -1,13 +1,13 @@
 /** An embedded Redis for Node.js: a single server, a cluster or a Sentinel setup inside your process. */
 
+export { CommandError } from './base/plain/command-error.ts';
+export type { Plain, Word } from './base/plain/plain-reply.ts';
 export type { ScriptLimits } from './base/script-call.ts';
 export type { Compat, CompatServer } from './embedded/compat/compat.ts';
 export type { Effect } from './embedded/core/command/effect.ts';
 export type { LogLevel, LogLine } from './embedded/core/parameter/log.ts';
-export { CommandError } from './embedded/engine/command-error.ts';
 export { type Clock, Engine, type OpenOptions } from './embedded/engine/engine.ts';
 export type { EngineOptions } from './embedded/engine/option/engine-option.ts';
-export type { Plain, Word } from './embedded/engine/plain-reply.ts';
 export type { CallReply, CommandName, Replies } from './embedded/engine/reply-type.ts';
 export type { ScriptOptions } from './embedded/engine/script-options.ts';
 export type { Snapshot } from './embedded/engine/snapshot.ts';

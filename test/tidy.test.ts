@@ -29,7 +29,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   base: [],
   vm: ['base'],
   embedded: ['base', 'vm'],
-  client: ['base', 'types of embedded', 'embedded/engine/plain-reply.ts'],
+  client: ['base', 'types of embedded'],
   locks: ['base', 'client'],
   'script-tools': ['base', 'vm', 'embedded', 'client'],
   'test-tools': ['base', 'vm', 'embedded', 'client', 'locks'],
@@ -126,7 +126,7 @@ describe('imports', () => {
     const wrong = ownImports().filter(({ from, to, isTypeOnly }) => {
       if (isEntryPoint(from) || partOf(from) === partOf(to)) return false;
       const allowed = PARTS[partOf(from)] ?? [];
-      const names = [to, partOf(to), ...(isTypeOnly ? [`types of ${partOf(to)}`] : [])];
+      const names = [partOf(to), ...(isTypeOnly ? [`types of ${partOf(to)}`] : [])];
       return !names.some((name) => allowed.includes(name));
     });
     expect(wrong, 'reverse the dependency, or declare an interface in the lower part').toEqual([]);

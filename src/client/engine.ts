@@ -6,9 +6,10 @@
  * application may use both.
  */
 import { type ByteString, fromText, toText } from '../base/bytes.ts';
+import { type Plain, toPlainText, type Word } from '../base/plain/plain-reply.ts';
 import type { Push, Reply } from '../base/reply.ts';
+import type { Peer } from '../embedded/core/client/session.ts';
 import type { Core } from '../embedded/core/core.ts';
-import { type Plain, SYNCHRONOUS_PEER, toPlainText, type Word } from '../embedded/engine/plain-reply.ts';
 import { serverQueriesOf } from './appendfsync.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance, Script, Unsubscribe } from './instance.ts';
@@ -56,10 +57,18 @@ export function evaluateInEngine(
   }
 }
 
+/** The connection of the sessions that this adapter opens. It discards all output. */
+const IN_PROCESS_PEER: Peer = {
+  push: () => {},
+  answer: () => {},
+  close: () => {},
+  describe: () => ({ addr: 'in-process', laddr: 'in-process', fd: -1, inputBytes: 0, outputBytes: 0 }),
+};
+
 /** Opens a temporary session that can block, which WAITAOF needs. */
 async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
   let answer = (_: Reply) => {};
-  const session = core.clients.open({ ...SYNCHRONOUS_PEER, answer: (reply) => answer(reply) });
+  const session = core.clients.open({ ...IN_PROCESS_PEER, answer: (reply) => answer(reply) });
   const send: Send = async (args) => {
     const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
@@ -81,7 +90,7 @@ const PAYLOAD_INDEX = 2;
 
 function subscribe(core: Core, channel: string, onMessage: (message: string) => void): Unsubscribe {
   const session = core.clients.open({
-    ...SYNCHRONOUS_PEER,
+    ...IN_PROCESS_PEER,
     push: (reply) => {
       const text = isPush(reply) ? reply.items[PAYLOAD_INDEX] : undefined;
       if (typeof text === 'string') onMessage(toText(text));

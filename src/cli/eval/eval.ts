@@ -4,8 +4,8 @@
 import { type ByteString, bytes, fromText, toBuffer } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
+import { SYNCHRONOUS_PEER } from '../../embedded/core/client/session.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import { SYNCHRONOUS_PEER } from '../../embedded/engine/plain-reply.ts';
 import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';

@@ -7,6 +7,13 @@ import { type ByteString, fromText, isAscii } from '../../base/bytes.ts';
 import type { DeprecatedCoreMember } from '../../base/deprecated-member.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { retainPackageFiles } from '../../base/package-files.ts';
+import {
+  encodeArgument,
+  type Plain,
+  toPlainBuffer,
+  toPlainText,
+  type Word,
+} from '../../base/plain/plain-reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
 import type { World } from '../../base/world.ts';
@@ -51,7 +58,6 @@ import {
 import { readListenOptions } from './option/listen-option.ts';
 import { checkOpenOptions, type StorageOptions } from './option/open-option.ts';
 import { PendingCalls } from './pending-calls.ts';
-import { encodeArgument, type Plain, toPlainBuffer, toPlainText, type Word } from './plain-reply.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { readLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
 import { copyInto, coreOfSnapshot, type Snapshot, snapshotOf } from './snapshot.ts';

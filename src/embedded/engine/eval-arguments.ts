@@ -3,7 +3,7 @@
  * followed by the keys and arguments, as in other clients. Anything else is rejected, because a string in place of an
  * array would be split into characters.
  */
-import type { Word } from './plain-reply.ts';
+import type { Word } from '../../base/plain/plain-reply.ts';
 import type { ScriptOptions } from './script-options.ts';
 
 /** The arguments after the script: `keys, args, options`, or `numkeys, key …, arg …`. */

@@ -2,10 +2,9 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
-import { Session } from '../core/client/session.ts';
+import { Session, SYNCHRONOUS_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import type { Database } from '../keyspace/database.ts';
-import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
 const STOPPED_MESSAGE = 'Script stopped by its caller...';
 

@@ -1,8 +1,9 @@
 /** Copies an engine's data, settings and scripts, for `snapshot`, `restore` and `fork`. */
+
+import { CommandError } from '../../base/plain/command-error.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
-import { CommandError } from './command-error.ts';
 import { luaScriptRunner } from './script/lua-script-runner.ts';
 
 /**

@@ -1,8 +1,7 @@
 /** The session for synchronous in-process calls. */
 
-import { Session } from '../core/client/session.ts';
+import { Session, SYNCHRONOUS_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
-import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
 /** The script settings for synchronous callers: a script must run to completion without being suspended. */
 export const RUN_TO_COMPLETION = { maySuspend: false };

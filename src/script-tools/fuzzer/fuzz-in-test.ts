@@ -2,10 +2,10 @@
 import { bytes, fromText, toText } from '../../base/bytes.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { type FastCheck, loadFastCheck } from '../../base/peer/fast-check.ts';
+import { toPlainText } from '../../base/plain/plain-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import { toPlainText } from '../../embedded/engine/plain-reply.ts';
 import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
 import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';

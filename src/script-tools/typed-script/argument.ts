@@ -1,5 +1,5 @@
 /** Validates the arguments of a script call, and splits them into KEYS and ARGV. */
-import type { Word } from '../../embedded/engine/plain-reply.ts';
+import type { Word } from '../../base/plain/plain-reply.ts';
 
 export interface KeysAndArguments {
   readonly keys: readonly (string | Buffer)[];

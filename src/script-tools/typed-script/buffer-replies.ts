@@ -2,7 +2,7 @@
  * Wraps a client so that the strings in its replies are Buffers. Scripts with binary replies need this, because
  * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
-import type { Plain, Word } from '../../embedded/engine/plain-reply.ts';
+import type { Plain, Word } from '../../base/plain/plain-reply.ts';
 import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */

@@ -4,7 +4,7 @@
  */
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
-import type { Word } from '../../embedded/engine/plain-reply.ts';
+import type { Word } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
 import type { ScriptClient, ScriptPipeline } from './call.ts';
 import type { BufferReply, ScriptDefinition } from './define-script.ts';

@@ -3,7 +3,7 @@
  * files, with names and types for the keys and arguments.
  */
 import { createHash } from 'node:crypto';
-import type { Word } from '../../embedded/engine/plain-reply.ts';
+import type { Word } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
 import { withBufferReplies } from './buffer-replies.ts';
 import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from './call.ts';

@@ -1,7 +1,8 @@
 /** Sends FCALL and FUNCTION through any supported client. Each client library has its own way to reach every master. */
+
+import type { Plain } from '../../base/plain/plain-reply.ts';
 import { rejectCallbackClient } from '../../client/ioredis.ts';
 import { isUpstash, send as sendToUpstash, type UpstashClient } from '../../client/upstash.ts';
-import type { Plain } from '../../embedded/engine/plain-reply.ts';
 import type { KeysAndArguments } from './argument.ts';
 import { asBuffers, withBufferReplies } from './buffer-replies.ts';
 import {

@@ -1,7 +1,7 @@
 /** Initial data for a server, in the forms that ioredis-mock accepts. */
 import { types } from 'node:util';
+import type { Word } from '../../base/plain/plain-reply.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import type { Word } from '../../embedded/engine/plain-reply.ts';
 
 type Text = string | number | Uint8Array;
 type Score = number | { readonly score: number | string };

@@ -5,7 +5,7 @@
  * Data is copied, errors get the sandbox's prototype, and servers, engines and functions are wrapped so that their
  * results are converted too. Anything else, such as a Buffer or a snapshot, passes through.
  */
-import { CommandError } from '../../embedded/engine/command-error.ts';
+import { CommandError } from '../../base/plain/command-error.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { mainGlobal } from '../intercept/base/realm.ts';
 import type * as WorkerCode from './jest-worker.ts';

@@ -65,6 +65,12 @@ export const SILENT_PEER: Peer = {
   describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
 };
 
+/** A stand-in connection for synchronous callers, which can't receive push messages. */
+export const SYNCHRONOUS_PEER: Peer = {
+  ...SILENT_PEER,
+  describe: () => ({ addr: 'in-process', laddr: 'in-process', fd: -1, inputBytes: 0, outputBytes: 0 }),
+};
+
 /** Bit flags for the reasons why a session's requests must be checked before they run (see run/request-check.ts). */
 export const GUARD_FLAGS = {
   auth: 1,

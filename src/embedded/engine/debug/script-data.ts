@@ -5,6 +5,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import { RealWorld } from '../../../base/world.ts';
+import { SYNCHRONOUS_PEER } from '../../core/client/session.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptMode } from '../../core/port/function-runner.ts';
@@ -12,7 +13,6 @@ import { ScriptCaller } from '../../core/run/script-caller.ts';
 import type { DebugData } from '../../scripting/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../scripting/host.ts';
 import type { Engine } from '../engine.ts';
-import { SYNCHRONOUS_PEER } from '../plain-reply.ts';
 
 /** The user, database and mode with which the script was called. */
 export interface ScriptCallContext {

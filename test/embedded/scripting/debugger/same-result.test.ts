@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../../src/base/reply.ts';
+import { SYNCHRONOUS_PEER } from '../../../../src/embedded/core/client/session.ts';
 import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { SYNCHRONOUS_PEER } from '../../../../src/embedded/engine/plain-reply.ts';
 import { luaProgram } from '../../../vm/fuzz/lua/program.ts';
 
 const KEYS = ['str', 'num', 'list', 'hash', 'set', 'zset', 'stream', 'new'].map((key) => bytes(key));

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
+import { CommandError } from '../../../src/base/plain/command-error.ts';
+import { encodeArgument, toPlainBuffer, toPlainText } from '../../../src/base/plain/plain-reply.ts';
 import {
   BigNumber,
   Double,
@@ -11,8 +13,6 @@ import {
   SetReply,
   Verbatim,
 } from '../../../src/base/reply.ts';
-import { CommandError } from '../../../src/embedded/engine/command-error.ts';
-import { encodeArgument, toPlainBuffer, toPlainText } from '../../../src/embedded/engine/plain-reply.ts';
 
 const rows: readonly [title: string, reply: Reply, plain: unknown][] = [
   ['a bulk string', bytes('\xc3\xa9'), 'é'],

@@ -3,11 +3,10 @@
  * data uses Buffers.
  */
 
-import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../../base/bytes.ts';
-import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
-import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/allocation-meter.ts';
-import { ErrorReply, isArrayReply, type MapReply, OK, type Reply } from '../../base/reply.ts';
-import { type Peer, SILENT_PEER } from '../core/client/session.ts';
+import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../bytes.ts';
+import { REPLY_TOO_LARGE } from '../error-reply.ts';
+import { allocationMeter, ESTIMATED_BYTES } from '../memory/allocation-meter.ts';
+import { ErrorReply, isArrayReply, type MapReply, OK, type Reply } from '../reply.ts';
 import { CommandError } from './command-error.ts';
 import { decodeFieldName, encodeFieldName } from './field-name.ts';
 
@@ -31,12 +30,6 @@ export type Plain<Text> =
   | CommandError
   | readonly Plain<Text>[]
   | { readonly [key: string]: Plain<Text> };
-
-/** A stand-in connection for synchronous callers, which can't receive push messages. */
-export const SYNCHRONOUS_PEER: Peer = {
-  ...SILENT_PEER,
-  describe: () => ({ addr: 'in-process', laddr: 'in-process', fd: -1, inputBytes: 0, outputBytes: 0 }),
-};
 
 /** Converts an argument to bytes. @throws TypeError for anything that is not a Word */
 export function encodeArgument(arg: Word): ByteString {

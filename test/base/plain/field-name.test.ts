@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, toText } from '../../../src/base/bytes.ts';
-import { decodeFieldName, encodeFieldName } from '../../../src/embedded/engine/field-name.ts';
+import { decodeFieldName, encodeFieldName } from '../../../src/base/plain/field-name.ts';
 import { Engine } from '../../../src/index.ts';
 import { codePoint } from '../../support/code-point.ts';
 

@@ -1,6 +1,6 @@
 /** Defines the error that in-process calls throw for an error reply. */
-import { type ByteString, toText } from '../../base/bytes.ts';
-import { enableCrossCopyInstanceof } from '../../base/error.ts';
+import { type ByteString, toText } from '../bytes.ts';
+import { enableCrossCopyInstanceof } from '../error.ts';
 
 /**
  * Thrown when a command replies with an error. The message is the same as redis-server's. In the array that `EXEC`

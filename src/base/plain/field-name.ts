@@ -3,7 +3,7 @@
  * become the lone surrogates U+DC80 to U+DCFF, as in Python's `surrogateescape`. Valid text never contains those, so
  * different names stay different, and passing a name back finds its field.
  */
-import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
+import { type ByteString, bytes, fromText, toText } from '../bytes.ts';
 
 /** Added to a byte from 0x80 to 0xff to get its surrogate. */
 const SURROGATE_BASE = 0xdc00;
