@@ -62,7 +62,7 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
   ],
   [
     /\bprocess\.env\b/,
-    /^cli\/|^[^/]+$|^script-tools\/editor\/|^base\/(debug\/|memory\/heap|package-loader\/)|\/environment\.ts$|\/(coverage-option|watched-scripts|jest-modules)\.ts$|testing\/(runner\/|worker-thread|servers|disk-cache)/,
+    /^cli\/|^[^/]+$|^script-tools\/editor\/|^base\/(debug\/|memory\/heap|package-loader\/)|\/environment\.ts$|\/(coverage-option|instrumented-runner|jest-modules)\.ts$|testing\/(runner\/|worker-thread|servers|disk-cache)/,
     'make it an option: only the command line, test setup and coverage read environment variables',
   ],
   [

@@ -142,16 +142,8 @@ function checkContents(
     ([file, script]) => isWanted(file, script) || includers.has(resolve(file)),
   );
   const complete = scripts.filter(([, { includeErrors }]) => includeErrors.length === 0);
-  const diagnostics = [
-    ...inPrograms.diagnostics,
-    ...lintLuaFiles(complete, {
-      ...analysis,
-      linters,
-      foundScripts,
-      includers,
-      checkedFiles: inPrograms.checkedFiles,
-    }),
-  ];
+  const context = { ...analysis, linters, foundScripts, includers, checkedFiles: inPrograms.checkedFiles };
+  const diagnostics = [...inPrograms.diagnostics, ...lintLuaFiles(complete, context)];
 
   const wholes = [...complete, ...relevant.map((script) => [script.file, script] as const)];
   const reported = new Set(
