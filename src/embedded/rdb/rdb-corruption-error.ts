@@ -2,7 +2,8 @@
 
 /** The data is corrupt, or isn't in RDB format. */
 export class RdbCorruptionError extends Error {
-  override readonly name = 'RdbCorruptionError';
+  /** Existing programs may check this name. */
+  override readonly name = 'RdbDamage';
   /** The byte offset in the file at which the problem was found. */
   readonly offset: number;
 

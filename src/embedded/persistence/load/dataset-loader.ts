@@ -34,7 +34,8 @@ export interface LoadReport {
 
 /** Thrown when a file is valid, but this engine can't load its contents. */
 export class UnloadableContentError extends Error {
-  override readonly name = 'UnloadableContentError';
+  /** Existing programs may check this name. */
+  override readonly name = 'UnfitContent';
 }
 
 /** How many keys are stored at a time. */
