@@ -204,6 +204,8 @@ export class Snapshots implements Persistence {
 
   dataReplaced(): void {
     this.#aof?.onDataReplaced();
+    // The scheduled snapshot may fail or be cancelled, so the new data counts as a change until one has succeeded.
+    if (this.path !== undefined) this.#core.stats.unsavedChanges++;
     this.#isSaveScheduled ||= this.#savePoints().length > 0;
     this.#core.cron.isAsleep = true;
   }
@@ -391,8 +393,10 @@ export class Snapshots implements Persistence {
     const { isActive } = executor.slices;
     if (log === undefined && !isActive && (this.#writer.saveSync(path) || this.#isDirectoryGone()))
       return undefined;
-    const reason = isActive ? 'a script was running' : (this.#writer.lastError as Error).message;
-    return `the last changes are not saved in ${this.#options.directory}: ${log?.writeError?.text ?? reason}`;
+    const reason =
+      log?.writeError?.text ??
+      (isActive ? 'a script was running' : (this.#writer.lastError as Error).message);
+    return `the last changes are not saved in ${this.#options.directory}: ${reason}`;
   }
 
   async #loadSnapshot(options: LoadOptions): Promise<LoadReport | undefined> {
@@ -439,10 +443,12 @@ export class Snapshots implements Persistence {
     while (this.#writer.runningSnapshot !== undefined) await this.#writer.runningSnapshot.done;
     if (!this.#hasChanged) return;
     const running = this.#startSave(path);
-    if ((await running.done) || running.isAborted || this.#aof?.isComplete === true) return;
+    if ((await running.done) || this.#aof?.isComplete === true) return;
+    // The command that aborted the snapshot may have written its own, or may be SHUTDOWN NOSAVE.
+    if (running.isAborted && (this.#isClosed || !this.#hasChanged)) return;
     if (this.#isDirectoryGone()) return;
     this.#isSaveScheduled = true;
-    throw this.#writer.lastError;
+    throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.lastError;
   }
 
   /**

@@ -25,10 +25,15 @@ export interface SaveTarget {
   readonly path: string;
   /** A unique hex string for the temporary file's name. */
   readonly tempFileId: string;
+  /** Called when the new file is on disk. It can throw to keep the old file. */
+  readonly beforeRename?: () => void;
 }
 
 /** Returns the size of the new file. @throws Error if the disk fails, leaving the old file unchanged */
-export function* saveFile(chunks: Chunks, { disk, path, tempFileId }: SaveTarget): DiskProcedure<number> {
+export function* saveFile(
+  chunks: Chunks,
+  { disk, path, tempFileId, beforeRename }: SaveTarget,
+): DiskProcedure<number> {
   const directory = dirname(path);
   const temporary = temporaryPath(directory, tempFileId);
   const file = yield* perform(disk.create(temporary));
@@ -39,6 +44,7 @@ export function* saveFile(chunks: Chunks, { disk, path, tempFileId }: SaveTarget
     } finally {
       yield* perform(file.close());
     }
+    beforeRename?.();
     yield* perform(disk.rename(temporary, path));
   } catch (error) {
     yield* perform(disk.remove(temporary));

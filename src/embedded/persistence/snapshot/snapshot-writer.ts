@@ -13,6 +13,8 @@ export interface RunningSnapshot {
   readonly startedAtMs: number;
   /** The number of unsaved changes when the snapshot began. */
   readonly unsavedChangeCount: number;
+  /** The file that it replaces. Undefined if the caller writes the chunks itself. */
+  path?: string;
   done: Promise<boolean>;
   isAborted: boolean;
 }
@@ -46,6 +48,8 @@ export class SnapshotWriter {
 
   /** Writes the engine's snapshot file synchronously. Returns false on failure. */
   saveSync(path: string): boolean {
+    // A running snapshot contains older data, and would replace this one when it finishes.
+    if (this.runningSnapshot?.path === path) this.abort();
     const writer = new DatasetWriter(this.#core, { atOnce: true });
     try {
       runProcedureSync(saveFile(writer, this.#saveTargetFor(path)));
@@ -64,13 +68,18 @@ export class SnapshotWriter {
   saveInBackground(path: string): RunningSnapshot {
     this.lastAttemptAtMs = this.#core.world.nowMs();
     const running = this.beginSnapshot();
+    running.path = path;
+    const throwIfAborted = (): void => {
+      if (running.isAborted) throw new Error('the snapshot was aborted');
+    };
     const chunks = {
       next: () => {
-        if (running.isAborted) throw new Error('the snapshot was aborted');
+        throwIfAborted();
         return running.writer.next();
       },
     };
-    running.done = runProcedureAsync(saveFile(chunks, this.#saveTargetFor(path))).then(
+    const target = { ...this.#saveTargetFor(path), beforeRename: throwIfAborted };
+    running.done = runProcedureAsync(saveFile(chunks, target)).then(
       () => this.#finish(running, path),
       (error: unknown) => this.#fail(running, error),
     );
@@ -132,7 +141,9 @@ export class SnapshotWriter {
 
   #finish(running: RunningSnapshot, path: string): boolean {
     this.endSnapshot(running);
-    if (this.#options.isOwnSnapshotPath(path)) this.#recordSave(running.unsavedChangeCount);
+    // If it was aborted too late to stop it, a newer snapshot may already have marked the same changes as saved.
+    if (!running.isAborted && this.#options.isOwnSnapshotPath(path))
+      this.#recordSave(running.unsavedChangeCount);
     this.#options.log('Background saving terminated with success');
     return true;
   }
