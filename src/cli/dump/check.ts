@@ -72,16 +72,30 @@ async function repair(
     const { brokenFile } = await check();
     if (brokenFile === undefined) return undefined;
     const name = new RealWorld().randomName(4);
+    const brokenPart = directory === undefined ? await findBrokenPart(home, path) : brokenFile;
     const kept =
-      directory === undefined
+      brokenPart === undefined
         ? [await repairFile(brokenFile, disk)]
-        : await repairAof(directory, brokenFile, { disk, name });
+        : await repairAof(home, brokenPart, { disk, name });
     return [
       `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${kept.join(' and ')}`,
     ];
   } finally {
     await release();
   }
+}
+
+/**
+ * Returns the check result of this file if it is the first damaged file of the directory's AOF. Truncating only that
+ * file would leave a gap before the later ones.
+ */
+async function findBrokenPart(directory: AofDirectory, path: string): Promise<CheckedFile | undefined> {
+  // A file can be repaired on its own even if the rest of its AOF is unreadable.
+  const files = await directory
+    .files()
+    .then(checkAof)
+    .catch(() => []);
+  return files.find((file) => file.state !== 'whole' && file.path === resolve(path));
 }
 
 /**

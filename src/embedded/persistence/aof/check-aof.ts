@@ -68,8 +68,7 @@ export async function repairAof(
   { disk, name }: { readonly disk: Disk; readonly name: string },
 ): Promise<readonly string[]> {
   const manifest = await directory.readManifest();
-  const kept = [await repairFile(broken, disk)];
-  if (manifest === undefined) return kept;
+  if (manifest === undefined) return [await repairFile(broken, disk)];
   const last = manifest.incrementalFiles.findIndex((part) => directory.file(part.name) === broken.path);
   const later = manifest.incrementalFiles.slice(last + 1);
   // The repaired file is written to again, so its seal would cut off later writes.
@@ -80,10 +79,12 @@ export async function repairAof(
   await runProcedureAsync(
     saveFile({ next: () => chunks.shift() }, { disk, path: directory.manifestPath, tempFileId: name }),
   );
+  const kept: string[] = [];
   for (const part of later) {
     const path = directory.file(part.name);
     if ((await stat(path)).size > 0) kept.push(backupPathOf(path));
     await disk.rename(path, backupPathOf(path)).runAsync();
   }
-  return kept;
+  // Truncate last: while the manifest lists the later files, only the damage keeps the AOF from loading with a gap.
+  return [await repairFile(broken, disk), ...kept];
 }

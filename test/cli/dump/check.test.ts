@@ -1,0 +1,94 @@
+/** Tests that repairing an AOF keeps the writes before the damage, backs up the rest, and never leaves a gap. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { checkPath } from '../../../src/cli/dump/check.ts';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { AofDirectory } from '../../../src/embedded/persistence/aof/aof-directory.ts';
+import { type CheckedFile, checkAof, repairAof } from '../../../src/embedded/persistence/aof/check-aof.ts';
+import { type Disk, realDisk } from '../../../src/embedded/persistence/disk/disk.ts';
+import { encodeCommands } from '../../support/wire/encode-commands.ts';
+
+const MANIFEST = join('appendonlydir', 'appendonly.aof.manifest');
+const BASE = join('appendonlydir', 'appendonly.aof.1.base.aof');
+const FIRST = join('appendonlydir', 'appendonly.aof.1.incr.aof');
+const SECOND = join('appendonlydir', 'appendonly.aof.2.incr.aof');
+
+const push = (element: string): string => encodeCommands(`RPUSH list ${element}`);
+const DAMAGED = `${push('kept')}damage\r\n${push('lost')}`;
+
+function createDataDirectory(files: Readonly<Record<string, string>>): string {
+  const dir = mkdtempSync(join(tmpdir(), 'tidelock-repair-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  if (MANIFEST in files) mkdirSync(join(dir, 'appendonlydir'));
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(dir, name), content);
+  return dir;
+}
+
+/** Returns the files of an intact AOF with a base and two incremental files. */
+function createAofFiles(seal = ''): Readonly<Record<string, string>> {
+  return {
+    [MANIFEST]: [
+      'file appendonly.aof.1.base.aof seq 1 type b\n',
+      `file appendonly.aof.1.incr.aof seq 1 type i${seal}\n`,
+      'file appendonly.aof.2.incr.aof seq 2 type i\n',
+    ].join(''),
+    [BASE]: push('base'),
+    [FIRST]: push('first'),
+    [SECOND]: push('second'),
+  };
+}
+
+async function readList(dir: string): Promise<unknown> {
+  await using engine = await Engine.open({ dir, save: '' });
+  return engine.call('LRANGE', 'list', 0, -1);
+}
+
+it.each([
+  { damaged: BASE, given: '.', list: ['kept'], later: [FIRST, SECOND] },
+  { damaged: FIRST, given: FIRST, list: ['base', 'kept'], later: [SECOND] },
+  { damaged: 'appendonly.aof', given: '.', list: ['kept'], later: [] },
+  { damaged: 'appendonly.aof', given: 'appendonly.aof', list: ['kept'], later: [] },
+])('check --fix $given keeps only the writes before the damage in $damaged', async (row) => {
+  const { damaged, given, list, later } = row;
+  const files = { ...(later.length > 0 ? createAofFiles() : {}), [damaged]: DAMAGED };
+  const dir = createDataDirectory(files);
+  const result = await checkPath(join(dir, given), { fixes: true });
+  expect(result?.isIntact).toBe(true);
+  expect(await readList(dir)).toEqual(list);
+  for (const name of [damaged, ...later]) {
+    const backup = join(dir, `${name}.damaged`);
+    expect(readFileSync(backup, 'latin1')).toBe(files[name]);
+    expect(result?.lines.at(-1)).toContain(backup);
+  }
+});
+
+it('check --fix on a sealed file keeps the later files if the damage is in the part that is ignored', async () => {
+  const dir = createDataDirectory({ ...createAofFiles(` sealed ${push('kept').length}`), [FIRST]: DAMAGED });
+  await checkPath(join(dir, FIRST), { fixes: true });
+  expect(await readList(dir)).toEqual(['base', 'kept', 'second']);
+});
+
+it('a repair that cannot write the manifest leaves no gap in the AOF, and can be repeated', async () => {
+  const dir = createDataDirectory({ ...createAofFiles(), [FIRST]: DAMAGED });
+  const directory = AofDirectory.findIn(dir);
+  const broken = (await checkAof(await directory.files())).at(-1) as CheckedFile;
+  const disk: Disk = {
+    ...realDisk,
+    create() {
+      throw new Error('ENOSPC: no space left on device');
+    },
+  };
+  await expect(repairAof(directory, broken, { disk, name: '00' })).rejects.toThrow('ENOSPC');
+  await expect(readList(dir)).rejects.toThrow('check --fix');
+  await checkPath(dir, { fixes: true });
+  expect(await readList(dir)).toEqual(['base', 'kept']);
+});
+
+it('a repair that cannot write the backup does not truncate the file', async () => {
+  const dir = createDataDirectory({ 'appendonly.aof': DAMAGED });
+  mkdirSync(join(dir, 'appendonly.aof.damaged'));
+  await expect(checkPath(dir, { fixes: true })).rejects.toThrow('copyfile');
+  expect(readFileSync(join(dir, 'appendonly.aof'), 'latin1')).toBe(DAMAGED);
+});
