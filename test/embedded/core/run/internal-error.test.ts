@@ -5,20 +5,22 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Command } from '../../../../src/embedded/core/command/command.ts';
 import { CommandTable, contentsOf } from '../../../../src/embedded/core/command/command-table.ts';
 import type { Serializer } from '../../../../src/embedded/core/port/serializer.ts';
 import type { Handler } from '../../../../src/embedded/core/run/handler.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { infoOf, startPair } from '../../../support/replication/engines.ts';
 import { until } from '../../../support/until.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
-/** Replaces a command with one that changes the data and then throws before recording its effect. */
-function sabotage(engine: Engine, name: string): void {
+/** Replaces a command with one that throws before recording its effect, by default after it has changed the data. */
+function sabotage(engine: Engine, name: string, { writesFirst = true } = {}): void {
   const broken = (command: Command): Command => {
     const handler: Handler = (ctx, argv) => {
-      (command.handler as Handler)(ctx, argv);
+      if (writesFirst) (command.handler as Handler)(ctx, argv);
       throw new TypeError('a bug');
     };
     return { ...command, handler };
@@ -111,6 +113,31 @@ it('a key that a failed command left empty is removed, and the AOF still loads',
   await engine.close();
   await using reopened = await Engine.open({ dir, save: '' });
   expect(reopened.call('KEYS', '*')).toEqual(['other']);
+});
+
+it('a replica with skip-unsupported-data does a full resync after an internal error in a replicated write', async () => {
+  const { master, replica } = startPair();
+  replica.call('CONFIG', 'SET', 'skip-unsupported-data', 'yes');
+  sabotage(replica, 'incr', { writesFirst: false });
+  master.call('INCR', 'n');
+  expect(replica.call('GET', 'n')).toBeNull();
+  await nextTurn();
+  expect(replica.call('GET', 'n')).toBe('1');
+  master.call('SET', 'later', 1);
+  expect(replica.call('GET', 'later')).toBe('1');
+});
+
+it('by default, a replica stops after an internal error in a replicated write, and cannot be promoted', async () => {
+  const { master, replica } = startPair();
+  sabotage(replica, 'incr', { writesFirst: false });
+  master.call('INCR', 'n');
+  expect(replica.call('GET', 'n')).toBeNull();
+  await nextTurn();
+  expect(infoOf(replica)).toMatchObject({
+    master_link_status: 'down',
+    replica_error: expect.stringContaining("internal error in 'incr'"),
+  });
+  expect(() => replica.call('REPLICAOF', 'NO', 'ONE')).toThrow("lacks some of its master's writes");
 });
 
 it('an internal error in a read command becomes an error reply and propagates nothing', () => {
