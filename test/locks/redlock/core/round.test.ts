@@ -64,6 +64,13 @@ describe('a voting round (one attempt to get a lock from a quorum of instances)'
     ]);
   });
 
+  it('is lost, and raises no more counters, if a grant with a lower token arrives after the time budget', () => {
+    const events = [vote(0, granted(8)), vote(1, granted(9)), vote(2, granted(7), 101)];
+    const last = applyEvents(ruleOf(3), events).at(-1);
+    expect(last).toMatch(/^lost .*release2/);
+    expect(last).not.toContain('raise');
+  });
+
   it('raises the fencing counters that are behind, and is won once they confirm', () => {
     const events = [vote(0, granted(8)), vote(1, granted(9)), raised(0, granted(9))];
     expect(applyEvents(ruleOf(3), events)).toEqual(['voting 0:', 'raising 9: raise0→9', 'won 9: decide']);

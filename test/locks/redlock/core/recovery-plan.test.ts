@@ -1,0 +1,13 @@
+/** Tests that an unreadable reply about an instance's record is never taken for a record, or for an empty server. */
+import { expect, it } from 'vitest';
+import { parseRecordState } from '../../../../src/locks/redlock/core/recovery-plan.ts';
+
+it.each([
+  [['voting', 'x']],
+  [['amnesiac', 'x', 'marker']],
+  [['unrecovered', 'x', 1]],
+  [['unrecovered', 1, 'x']],
+  [['unknown', 1, 1]],
+])('an instance that replies %j is treated like one that did not reply', (answer) => {
+  expect(parseRecordState(answer)).toEqual({ kind: 'silent' });
+});
