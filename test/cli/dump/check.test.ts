@@ -92,3 +92,11 @@ it('a repair that cannot write the backup does not truncate the file', async () 
   await expect(checkPath(dir, { fixes: true })).rejects.toThrow('copyfile');
   expect(readFileSync(join(dir, 'appendonly.aof'), 'latin1')).toBe(DAMAGED);
 });
+
+it('a second repair keeps the backup of the first', async () => {
+  const dir = createDataDirectory({ 'appendonly.aof': DAMAGED, 'appendonly.aof.damaged': 'earlier' });
+  const result = await checkPath(dir, { fixes: true });
+  expect(result?.lines.at(-1)).toContain('appendonly.aof.2.damaged');
+  expect(readFileSync(join(dir, 'appendonly.aof.2.damaged'), 'latin1')).toBe(DAMAGED);
+  expect(readFileSync(join(dir, 'appendonly.aof.damaged'), 'latin1')).toBe('earlier');
+});

@@ -1,4 +1,5 @@
 /** Checks whether an AOF's files are intact without replaying them, and repairs them by truncating at the damage. */
+import { statSync } from 'node:fs';
 import { copyFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Disk } from '../disk/disk.ts';
@@ -40,21 +41,30 @@ export async function checkAof({ paths, sealedBytes }: AofFiles): Promise<readon
   return files;
 }
 
-/** Returns the path of a damaged file's backup. */
-function backupPathOf(path: string): string {
-  return `${path}.damaged`;
+/** Returns a path for a damaged file's backup that doesn't replace the backup of an earlier repair. */
+function findBackupPath(path: string): string {
+  let backup = `${path}.damaged`;
+  for (let n = 2; statSync(backup, { throwIfNoEntry: false })?.isFile(); n++) backup = `${path}.${n}.damaged`;
+  return backup;
 }
 
 /** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
 export async function repairFile({ path, intactBytes }: CheckedFile, disk: Disk): Promise<string> {
-  await copyFile(path, backupPathOf(path));
-  const file = await disk.openForAppend(resolve(path), intactBytes).runAsync();
+  const backup = findBackupPath(path);
+  await copyFile(path, backup);
+  // The backup must be on disk first, or a power failure could lose both copies.
+  await truncateAndSync(backup, (await stat(backup)).size, disk);
+  await truncateAndSync(path, intactBytes, disk);
+  return backup;
+}
+
+async function truncateAndSync(path: string, size: number, disk: Disk): Promise<void> {
+  const file = await disk.openForAppend(resolve(path), size).runAsync();
   try {
     await file.sync().runAsync();
   } finally {
     file.close();
   }
-  return backupPathOf(path);
 }
 
 /**
@@ -82,8 +92,9 @@ export async function repairAof(
   const kept: string[] = [];
   for (const part of later) {
     const path = directory.file(part.name);
-    if ((await stat(path)).size > 0) kept.push(backupPathOf(path));
-    await disk.rename(path, backupPathOf(path)).runAsync();
+    const backup = findBackupPath(path);
+    if ((await stat(path)).size > 0) kept.push(backup);
+    await disk.rename(path, backup).runAsync();
   }
   // Truncate last: while the manifest lists the later files, only the damage keeps the AOF from loading with a gap.
   return [await repairFile(broken, disk), ...kept];
