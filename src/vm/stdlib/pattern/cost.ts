@@ -19,6 +19,8 @@ type SetItem = Extract<Item, { kind: 'set' }>;
 interface CostItem {
   readonly kind: 'one' | 'run' | 'runs';
   readonly set: CharSet;
+  /** For a `run`, the steps that the following items take to reject one of its bytes. */
+  readonly rejectionSteps: number;
 }
 
 export class SearchCost {
@@ -44,9 +46,9 @@ export class SearchCost {
   stepsPerAttempt(starts: number, runLength: RunLength): number {
     if (this.#isLinear && starts > 1) return this.#items.length + 2;
     let attempt = 1;
-    for (const { kind, set } of this.#items) {
+    for (const { kind, set, rejectionSteps } of this.#items) {
       const run = kind === 'one' ? 0 : runLength(set);
-      attempt = kind === 'runs' ? (run + 1) * (attempt + 1) : attempt + run + 1;
+      attempt = kind === 'runs' ? (run + 1) * (attempt + 1) : attempt + run * (1 + rejectionSteps) + 1;
     }
     return attempt;
   }
@@ -77,15 +79,20 @@ export function startsWithWildcard(items: readonly Item[]): boolean {
 function toCostItems(items: readonly Item[]): readonly CostItem[] {
   const parts: CostItem[] = [];
   let canFail = false;
+  // The number of repetitions that the rest of the pattern enters before it fails on its first byte.
+  let leadingRepetitions = 0;
   for (let i = items.length - 1; i >= 0; i--) {
     const item = items[i] as Item;
     if (item.kind !== 'set') {
-      parts.push({ kind: item.kind === 'back' ? 'run' : 'one', set: ANY });
+      parts.push({ kind: item.kind === 'back' ? 'run' : 'one', set: ANY, rejectionSteps: 0 });
       canFail ||= item.kind !== 'open' && item.kind !== 'close';
     } else {
-      const isTold = !canFail || cannotStartWith(item.set, items, i + 1);
-      parts.push({ kind: item.quantifier === 'once' ? 'one' : isTold ? 'run' : 'runs', set: item.set });
-      canFail ||= item.quantifier === 'once' || item.quantifier === '+';
+      const { set, quantifier } = item;
+      const isUnambiguous = !canFail || cannotStartWith(set, items, i + 1);
+      const kind = quantifier === 'once' ? 'one' : isUnambiguous ? 'run' : 'runs';
+      parts.push({ kind, set, rejectionSteps: canFail ? leadingRepetitions : 0 });
+      canFail ||= quantifier === 'once' || quantifier === '+';
+      leadingRepetitions = quantifier === 'once' ? 0 : quantifier === '+' ? 1 : leadingRepetitions + 1;
     }
   }
   return parts;

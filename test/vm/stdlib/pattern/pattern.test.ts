@@ -119,7 +119,7 @@ describe('a Lua pattern', () => {
         const cost = new SearchCost(items).totalSteps(subject.length + 1, (set) => longestRun(set, subject));
         expect(before - state.stepsLeft).toBeLessThanOrEqual(cost);
       }),
-      { numRuns: 2000 },
+      { numRuns: 2000, examples: [['%A-a*a?a+', ') ']] },
     );
   });
 
