@@ -113,7 +113,7 @@ export class RdbReader {
     return Buffer.from(String(this.#readEncodedInteger(encoding)), 'latin1');
   }
 
-  /** Reads `readCount` bytes without copying them. @throws RdbCorruptionError */
+  /** Reads `count` bytes without copying them. @throws RdbCorruptionError */
   readRaw(count: number): Buffer {
     const start = this.#advance(count);
     return this.#bytes.subarray(start, start + count);
@@ -181,7 +181,7 @@ export class RdbReader {
     return this.#bytes.readUInt32BE(this.#advance(4));
   }
 
-  /** Skips `readCount` bytes and returns the position of the first. Throws if there aren't enough. */
+  /** Skips `count` bytes and returns the position of the first. Throws if there aren't enough. */
   #advance(count: number): number {
     if (count > this.#end - this.#position) {
       if (count > MAX_STRING_BYTES) throw this.corruptionError('a string is too long');

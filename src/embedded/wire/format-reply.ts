@@ -50,7 +50,7 @@ function formatPrettyItems(items: readonly Reply[], indent: string): string {
     .join('');
 }
 
-/** The text of a reply without elements. `formatPretty` is only set if a terminal shows something else than a pipe. */
+/** The text of a reply without elements. `pretty` is only set if a terminal shows something else than a pipe. */
 interface ScalarText {
   readonly raw: string;
   readonly pretty?: string;

@@ -48,7 +48,7 @@ export class ExpressionReader {
   /** The scope of the function being parsed. */
   scope: Scope;
 
-  /** @param readBody parses a function's statements up to its `closeFunction` */
+  /** @param readBody parses a function's statements up to its `end` */
   constructor(tokens: TokenReader, readBody: () => void) {
     this.#tokens = tokens;
     this.#readBody = readBody;

@@ -1,6 +1,6 @@
 /**
  * Tracks the blocks and local variables of one function: resolves names, ends variables with their block, and collects
- * the jumps of `emitBreak` statements.
+ * the jumps of `break` statements.
  */
 import { Expression } from './expression.ts';
 import { FunctionCode, type JumpList, type LineSource, type Local, NO_JUMPS } from './function-code.ts';

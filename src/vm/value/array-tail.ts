@@ -27,7 +27,7 @@ export class ArrayTail<Value> {
   }
 
   /**
-   * Creates the tail for an array part of size `lastKey`, or returns undefined if it needs none. It takes over the
+   * Creates the tail for an array part of size `last`, or returns undefined if it needs none. It takes over the
    * elements of `before`, which must not be used afterwards.
    * @throws RangeError if the heap is too full
    */

@@ -83,7 +83,7 @@ function checkSize(ctx: Context, a: ByteString, b: ByteString): void {
 
 /**
  * Builds the dynamic programming table. Cell (i, j), at index i * (b.length + 1) + j, is the LCS length of the first i
- * bytes of `startInA` and the first j bytes of `startInB`.
+ * bytes of `a` and the first j bytes of `b`.
  */
 function buildLengthTable(a: ByteString, b: ByteString): Uint32Array {
   const width = b.length + 1;

@@ -178,7 +178,7 @@ function isSizedIncrementally(value: ObjectValue): boolean {
 /** The overhead per element, excluding its strings. Types not listed here are always measured in full. */
 const ELEMENT_BYTES_BY_TYPE: Readonly<Record<string, number>> = { list: 12, set: 32, hash: 40, zset: 72 };
 
-/** Estimates the average size of `elementCount` added elements, assuming that they are the command's last arguments. */
+/** Estimates the average size of `count` added elements, assuming that they are the command's last arguments. */
 function addedBytes({ type }: ObjectValue, argv: readonly ByteString[], count: number): number {
   const width = type === 'hash' || type === 'zset' ? 2 : 1;
   const from = Math.max(2, argv.length - count * width);

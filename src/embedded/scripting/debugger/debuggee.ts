@@ -161,8 +161,8 @@ export class Debuggee {
   }
 
   /**
-   * Runs `action` as if the script had done it just before the current line, and discards everything recorded after this
-   * point. Returns the result, or undefined if the script has finished or `action` threw (the script then continues with
+   * Runs `act` as if the script had done it just before the current line, and discards everything recorded after this
+   * point. Returns the result, or undefined if the script has finished or `act` threw (the script then continues with
    * that error).
    */
   runAction<Result>(act: UserAction<Result>): Result | undefined {
@@ -176,7 +176,7 @@ export class Debuggee {
   }
 
   /**
-   * Runs `action` to inspect the script, at a pause or inside a `decide` callback. It must have no side effects and can't
+   * Runs `act` to inspect the script, at a pause or inside a `decide` callback. It must have no side effects and can't
    * call commands.
    */
   inspect<Result>(act: UserAction<Result>): Result {

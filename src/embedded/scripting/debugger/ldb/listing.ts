@@ -28,7 +28,7 @@ export class Listing {
     return `${arrow}${mark}${`${number}`.padEnd(LINE_NUMBER_WIDTH)} ${text}`;
   }
 
-  /** Formats `formatLine` and up to `context` lines on either side. */
+  /** Formats `line` and up to `context` lines on either side. */
   formatAround(line: number, context: number): string[] {
     return this.#lines.flatMap((_text, i) =>
       Math.abs(line - i - 1) > context ? [] : [this.formatLine(i + 1)],

@@ -70,7 +70,7 @@ export class PackOutput {
     if (Number.isNaN(value)) this.#buffer[isBigEndian ? at : at + size - 1] = 0xff;
   }
 
-  /** Reserves `packedSize` bytes in the buffer and returns their offset. */
+  /** Reserves `size` bytes in the buffer and returns their offset. */
   #reserve(size: number): number {
     if (this.#usedBytes + size > BUFFER_BYTES) this.#flush('');
     const at = this.#usedBytes;

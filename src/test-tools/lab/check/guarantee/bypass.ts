@@ -1,5 +1,5 @@
 /**
- * The `bypassChecker` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
+ * The `bypass` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/format-time.ts';

@@ -1,5 +1,5 @@
 /**
- * The `cleanChecker` guarantee: no leaked timers, unhandled rejections, uncaught or swallowed errors, busy loops or use of
+ * The `clean` guarantee: no leaked timers, unhandled rejections, uncaught or swallowed errors, busy loops or use of
  * real time.
  */
 import type { EventKind, LabEvent, MisbehaviourEvent } from '../../history/event.ts';

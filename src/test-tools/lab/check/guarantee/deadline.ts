@@ -1,5 +1,5 @@
 /**
- * The `deadlineChecker` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
+ * The `deadline` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
  * must exist on a majority of the instances.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';

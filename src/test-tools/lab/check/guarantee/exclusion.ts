@@ -1,5 +1,5 @@
 /**
- * The `exclusionChecker` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
+ * The `exclusion` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';

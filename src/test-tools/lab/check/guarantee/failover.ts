@@ -1,5 +1,5 @@
 /**
- * The `failoverChecker` guarantee: a lock survives the promotion of a replica that is missing the latest writes. A lock counts
+ * The `failover` guarantee: a lock survives the promotion of a replica that is missing the latest writes. A lock counts
  * as lost if, while it is claimed, another client acquires it or none of its keys is left.
  */
 import type { EventOf } from '../../history/event.ts';

@@ -1,5 +1,5 @@
 /**
- * The `fencingTokenChecker` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
+ * The `tokens` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
  * than that grant.
  */
 import { formatInstant } from '../../history/format-time.ts';

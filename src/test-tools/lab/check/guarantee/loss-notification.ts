@@ -1,4 +1,4 @@
-/** The `lossNotificationChecker` guarantee: a holder that hasn't released its lock is notified promptly when the lock expires. */
+/** The `told` guarantee: a holder that hasn't released its lock is notified promptly when the lock expires. */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { Hold } from '../facts/claim.ts';
 import { findQuorumSpans, keyLifetimesOf } from '../facts/key-lifetime.ts';

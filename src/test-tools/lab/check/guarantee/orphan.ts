@@ -1,5 +1,5 @@
 /**
- * The `orphanKeyChecker` guarantee: a lock's key must disappear within one TTL after its owner stopped holding or requesting the
+ * The `orphans` guarantee: a lock's key must disappear within one TTL after its owner stopped holding or requesting the
  * lock, or after the key was created if that is later.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';

@@ -1,4 +1,4 @@
-/** The `permitsChecker` guarantee: a semaphore never has more holders than permits. */
+/** The `permits` guarantee: a semaphore never has more holders than permits. */
 import { formatInstant } from '../../history/format-time.ts';
 import { claimsInOrder, type LockClaim } from '../facts/overlap.ts';
 import { assumptionsForLocks } from './exclusion.ts';

@@ -1,4 +1,4 @@
-/** The `progressChecker` guarantee: once all faults have ended, callers don't wait long for a free lock. */
+/** The `progress` guarantee: once all faults have ended, callers don't wait long for a free lock. */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { Call, RunFacts } from '../facts/run-facts.ts';

@@ -1,4 +1,4 @@
-/** The `settlementChecker` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
+/** The `settles` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import { type Call, formatCallId } from '../facts/run-facts.ts';
 import { addRunningTime } from '../facts/span.ts';
