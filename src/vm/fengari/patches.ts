@@ -278,5 +278,10 @@ export const PATCHES_BY_FILE: Readonly<Record<string, readonly Patch[]>> = {
       find: 'fs.lasttarget = 0;',
       replace: 'fs.lasttarget = -1;',
     },
+    {
+      why: "Node 22's optimiser can miscompile the two comparisons, so that `local a, b = ...` sets b to nil",
+      find: 'return k === expkind.VCALL || k === expkind.VVARARG;',
+      replace: 'return ((1 << k) & ((1 << expkind.VCALL) | (1 << expkind.VVARARG))) !== 0;',
+    },
   ],
 };
