@@ -4,7 +4,7 @@
  * request, so a small request never pays for a measurement, and works however full the heap is.
  */
 import { REPLY_TOO_LARGE } from '../error-reply.ts';
-import { heapRoomBytes, MAX_UNCHECKED_BYTES } from './heap.ts';
+import { collectReleasedBytes, heapRoomBytes, MAX_UNCHECKED_BYTES } from './heap.ts';
 
 /** Estimated heap sizes on a 64-bit machine, in bytes. The heap's reserve absorbs their error. */
 export const ESTIMATED_BYTES = {
@@ -24,20 +24,33 @@ export const ESTIMATED_BYTES = {
 
 class AllocationMeter {
   #unmeasuredBytes = 0;
+  /** The bytes that the request has reserved, up to the last measurement. */
+  #measuredBytes = 0;
+  /** The size of the unfinished reply that the last request dropped when it ran out of room. */
+  #droppedBytes = 0;
   #isRequestExempt = false;
 
   /** @param isExempt whether the request comes from the AOF or a master. An estimate must not reject those. */
   beginRequest(isExempt: boolean): void {
     this.#unmeasuredBytes = 0;
+    this.#measuredBytes = 0;
     this.#isRequestExempt = isExempt;
+    if (this.#droppedBytes === 0) return;
+    // V8's incremental marking may have seen that reply alive. It would then abort with the heap full of garbage.
+    collectReleasedBytes(this.#droppedBytes);
+    this.#droppedBytes = 0;
   }
 
   /** Returns whether there is room to allocate this many more bytes. */
   tryReserve(bytes: number): boolean {
     this.#unmeasuredBytes += bytes;
     if (this.#unmeasuredBytes <= MAX_UNCHECKED_BYTES) return true;
+    this.#measuredBytes += this.#unmeasuredBytes;
     this.#unmeasuredBytes = 0;
-    return this.#isRequestExempt || heapRoomBytes(bytes) >= bytes;
+    if (this.#isRequestExempt || heapRoomBytes(bytes) >= bytes) return true;
+    this.#droppedBytes += this.#measuredBytes - bytes;
+    this.#measuredBytes = 0;
+    return false;
   }
 
   /** Like `tryReserve`, for a command that hasn't changed any data yet. @throws ErrorReply if there is no room */

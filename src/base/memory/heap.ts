@@ -10,8 +10,8 @@ import { RealWorld } from '../world.ts';
 const RESERVED_HEAP_FRACTION = 1 / 4;
 /**
  * Fraction of the old generation that may be used. V8 aborts with "Ineffective mark-compacts" when more than 80% of it
- * survives four slow collections in a row. With a small `--max-old-space-size`, that is less than RESERVED allows, because the heap limit
- * includes the young generation.
+ * survives four slow collections in a row. With a small `--max-old-space-size`, that is less than
+ * RESERVED_HEAP_FRACTION allows, because the heap limit includes the young generation.
  */
 const USABLE_OLD_SPACE_FRACTION = 0.77;
 
@@ -66,9 +66,10 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
     oldPages += isYoung ? space.used : space.size;
     if (space.name !== 'new_space') oldUsed += space.used;
   }
-  const usedRoom = Math.min(room, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
-  if (pages < limit * PAGE_CHECK_THRESHOLD) return usedRoom;
-  return Math.min(usedRoom, (limit - YOUNG_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - marginBytes);
+  // The margin is sized for the whole heap, and would take up much of a small old generation.
+  const pageMargin = pages < limit * PAGE_CHECK_THRESHOLD ? 0 : marginBytes;
+  const pageRoom = (limit - YOUNG_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
+  return Math.min(room, pageRoom, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
 }
 
 /** Returns the maximum size of the heap. */
@@ -142,6 +143,12 @@ export function heapSpaces(): readonly {
 /** Reports that `bytes` of values became garbage. Once enough has built up, the next shortage triggers a collection. */
 export function reportReleasedBytes(bytes: number): void {
   collector.releasedBytes += bytes;
+}
+
+/** Like `reportReleasedBytes`, but collects now instead of at the next shortage. */
+export function collectReleasedBytes(bytes: number): void {
+  reportReleasedBytes(bytes);
+  collector.collect();
 }
 
 /** Obtains V8's `gc` function, which only exists in contexts created while the --expose-gc flag is set. */

@@ -27,6 +27,16 @@ it('reading a stream too large for the heap fails without advancing the consumer
   );
 });
 
+it('repeated refusals of large replies never abort the process', async () => {
+  const round = [
+    job('socket', 'XRANGE k - +'),
+    job('call', 'XREAD STREAMS k 0'),
+    job('socket', 'XREADGROUP GROUP g g NOACK STREAMS k >'),
+  ];
+  const jobs = Array.from({ length: 7 }, () => round).flat();
+  expect(await runJobs('stream', jobs, 32)).toEqual(jobs.map(() => expect.stringMatching(REFUSED)));
+});
+
 it('with a small heap, a huge LRANGE succeeds over a socket but is rejected in callBuffer and in scripts', async () => {
   const ways = ['socket', 'callBuffer', 'script in RESP3', 'transaction', 'http'] as const;
   const lines = await runJobs(
