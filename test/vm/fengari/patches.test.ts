@@ -44,7 +44,7 @@ it.each(
 it.each([
   ['is missing', { find: 'c' }],
   ['occurs twice', { find: 'a' }],
-  ['should be replacesAll but is missing', { find: 'c', everywhere: true as const }],
+  ['should be replaced everywhere but is missing', { find: 'c', replacesAll: true as const }],
   ['has no end marker', { find: 'b', through: 'c' }],
 ])('applyPatch throws if the text to replace %s', (_, target) => {
   expect(() => applyPatch('a b a', { reason: 'a reason', replace: '', ...target })).toThrow(

@@ -22,8 +22,8 @@ export interface ServerContext extends LockKeyWatcherContext {
   readonly address?: string;
   /** The servers that make up the instance. Defaults to a single server. */
   readonly topology?: Topology;
-  /** Whether real clients connect over sockets. Defaults to false. */
-  readonly usesSocketClients?: boolean;
+  /** Whether real clients connect over sockets. */
+  readonly usesSocketClients: boolean;
   /** How many restarts and failovers the plan has for this instance. See `SingleServerContext.recoveries`. */
   readonly plannedRecoveryCount: number;
 }
@@ -42,13 +42,13 @@ export class Server {
     this.machine = machine;
     this.#recorder = tools.recorder;
     this.#lockKeyWatcher = new LockKeyWatcher(machine, tools);
-    const { topology = 'single', usesSocketClients = false, address = '' } = tools;
+    const { topology = 'single', address = '' } = tools;
     const onChange = (change: MasterChange): void => this.#recordMasterChange(change);
     const findLockKey = (): string | undefined => this.#lockKeyWatcher.keys[0];
     this.#deployment =
       topology === 'single'
         ? new SingleServer(machine, { ...tools, onChange })
-        : new ServerGroup(machine, { ...tools, topology, usesSocketClients, address, onChange, findLockKey });
+        : new ServerGroup(machine, { ...tools, topology, address, onChange, findLockKey });
     this.#subscribeToWrites();
   }
 

@@ -199,7 +199,7 @@ class SimulationRun {
       readReader: adapter.readReader,
       pool: request.pool ?? new EnginePool(),
       topology: this.#topology,
-      hasSockets: request.sockets !== undefined,
+      usesSocketClients: request.sockets !== undefined,
     };
     this.#servers = createNodeNames('i', plan.instances).map(
       (name, place) =>

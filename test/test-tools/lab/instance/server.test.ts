@@ -19,6 +19,7 @@ function setUp() {
   const machine = new Machine(timeline, 'i1', { chance, clocks });
   const parseLockKey = (key: string, holder: string) => ({ resource: key, holder });
   const server = new Server(machine, {
+    usesSocketClients: false,
     timeline,
     recorder,
     parseLockKey,

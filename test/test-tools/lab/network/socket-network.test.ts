@@ -29,6 +29,7 @@ function setUp() {
   const client = machine('c1');
   const parseLockKey = (key: string, holder: string) => ({ resource: key, holder });
   const server = new Server(machine('i1'), {
+    usesSocketClients: true,
     timeline,
     recorder,
     parseLockKey,
